@@ -12,7 +12,7 @@ export interface CellRun {
   readonly findings: readonly Finding[];
   /** Why it proves less than it should, apart from its findings; null: it does not. */
   readonly gap: string | null;
-  /** The streams of which it tells what they have, and what not. */
+  /** The streams that it did not leave inconclusive. */
   readonly decided: readonly string[];
   readonly untested: Untested;
 }

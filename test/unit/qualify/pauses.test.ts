@@ -154,7 +154,7 @@ it.each<[Part, Given, Given]>([
   ['workload', { limits: FULL }, { limitsFromMs: 100_000 }],
   ['load', { limits: FULL, isRefused: true }, { leftMs: 5_000 }],
   ['mirror', { limits: { max_msg_size: 100 } }, { limitsFromMs: 100_000 }],
-])('a pause of the %s with %j is no longer excused with %j', (part, excused, change) => {
+])('a pause of the %s is excused by %j, but not with %j', (part, excused, change) => {
   expect(symptomsOf(part, excused)).toEqual([]);
   expect(symptomsOf(part, { ...excused, ...change })).toEqual([
     part === 'mirror' ? 'stuck' : 'unavailable',

@@ -43,7 +43,7 @@ export interface Refusal {
   readonly body?: string;
   /** Whether a retry may come late. */
   readonly isOutage?: boolean;
-  /** So many get no response at all, from the first on. */
+  /** How many of the first ones get no response at all. */
   readonly unanswered?: number;
 }
 

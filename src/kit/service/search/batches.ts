@@ -12,7 +12,7 @@ import { groupBy } from './sites.js';
 
 /** The messages of a batch end closer together than this part of the silence before it. In a queue they do not. */
 const TOGETHER = 1 / 2;
-/** Only so many frames of a source are sorted into batches. */
+/** Batches are looked for in this many frames of a source, from the first on. */
 const STEPS_MAX = 1_000;
 
 export interface Batch {

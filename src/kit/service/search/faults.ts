@@ -27,6 +27,7 @@ import {
 import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import { withEachResponse } from './refusal-points.js';
+import { alsoAmidMessages } from './shutdown-points.js';
 import * as work from './work-points.js';
 
 interface Facts {
@@ -220,7 +221,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: idle.alsoAmidMessages(
+    points: alsoAmidMessages(
       idle.alsoWhenIdle(inHandlers(FROM_THE_START), idle.earlyAndAfterEachKind),
     ),
     effect: stopProcess,

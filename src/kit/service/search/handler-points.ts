@@ -14,7 +14,7 @@ import {
   type PointFinder,
 } from './goal.js';
 import { pathsOf, type Path } from './paths.js';
-import { sitesIn, type Site } from './sites.js';
+import { placeOf, sitesIn, type Site } from './sites.js';
 import { noWork, workPoint } from './work-points.js';
 
 /** The delays of the points in a handler that takes this long. Each list is one goal. */
@@ -106,11 +106,10 @@ function batchGoals(
   return unevenBatches(service.steps).flatMap(([full, smaller]) => {
     const [quick, { last, heldMs }] =
       full.heldMs < smaller.heldMs ? [full, smaller] : [smaller, full];
-    const { where, steps, places } = sites.find((site) => site.steps.includes(last))!;
-    const point = { service: service.name, ...where, nth: places[steps.indexOf(last)]!, hold: 0 };
+    const point = { service: service.name, ...placeOf(last, sites), hold: 0 };
     const waitMs = heldMs - quick.heldMs;
     const atEnd = quick.heldMs >= QUICK_MS && waitMs > quick.heldMs ? delays(quick.heldMs) : [];
-    const of = `a ${quick === full ? 'smaller' : 'full'} batch of ${where.subject ?? where.stream ?? ''}`;
+    const of = `a ${quick === full ? 'smaller' : 'full'} batch of ${point.subject ?? point.stream ?? ''}`;
     const all = [...delays(heldMs), ...atEnd.map((each) => each.map((ms) => waitMs + ms))];
     return all.map((each) => ({
       points: each.map((ms) => ({ ...point, delay: delayText(ms) })),

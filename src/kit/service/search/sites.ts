@@ -61,6 +61,15 @@ export function sitesIn<S extends Step>(
   });
 }
 
+/** What a point says to find this step of these sites. */
+export function placeOf<S extends Step>(
+  step: S,
+  sites: readonly Site<S>[],
+): Source & { nth: number } {
+  const { where, steps, places } = sites.find((site) => site.steps.includes(step))!;
+  return { ...where, nth: places[steps.indexOf(step)]! };
+}
+
 /** Splits a site. Each step keeps its place. */
 export function partsOf<S extends Step>(site: Site<S>, keyOf: (step: S) => string): Site<S>[] {
   const groups = groupBy([...site.steps.keys()], (at) => keyOf(site.steps[at]!));
