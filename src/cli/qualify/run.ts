@@ -18,7 +18,7 @@ import type { RunFlags } from '../run/plan.js';
 import { Signals } from '../signals.js';
 import { EvidenceFiles } from './files.js';
 import { Progress } from './progress.js';
-import { givenServerFlags, replayFlags, serverSetupOf } from './servers.js';
+import { givenServerFlags, replayFlags, serverSetupOf, warnOfUnusedUpgrade } from './servers.js';
 
 /** @param word  the scenario as it was typed */
 export async function runWithStreams(
@@ -32,6 +32,7 @@ export async function runWithStreams(
   const plan = planStreams(withFlags(source, flags), options);
   const setup = await serverSetupOf(flags, reads);
   using files = await EvidenceFiles.open(flags, 'run-on-nats', reads);
+  warnOfUnusedUpgrade(flags, plan.faults);
   using signals = new Signals();
   const runOnce = async (): Promise<StreamsRun> => {
     let phase: RunPhase = 'starting';

@@ -8,6 +8,7 @@ import { sealFile } from '../../nats/config/seal.js';
 import { binaryOf, binaryWord, defaultBinary } from '../../nats/servers/binary.js';
 import type { ServerSetup } from '../../testbed/testbed.js';
 import type { GivenFlags } from '../flag-rules.js';
+import { warn } from '../warn.js';
 
 export interface ServerFlags {
   readonly natsServer?: string;
@@ -17,6 +18,16 @@ export interface ServerFlags {
 
 export function givenServerFlags({ natsServer, upgradeTo, config }: ServerFlags): GivenFlags {
   return { '--nats-server': natsServer, '--upgrade-to': upgradeTo, '--config': config };
+}
+
+/** Without the fault `upgrade`, a pass says nothing about the second version. */
+export function warnOfUnusedUpgrade(
+  { upgradeTo }: ServerFlags,
+  faults: readonly { readonly action: { readonly kind: string } }[],
+): void {
+  if (upgradeTo === undefined || faults.some(({ action }) => action.kind === 'upgrade')) return;
+  const remedy = 'list a fault such as { upgrade: r1, at: 5s }, or use lockstep nats compare';
+  warn(`--upgrade-to: no fault is an upgrade, so ${plain(upgradeTo)} is not tested; ${remedy}`);
 }
 
 /** The flags with which a replay gets the same versions. */

@@ -22,7 +22,7 @@ import { clustersOf } from './clusters.js';
 import { EvidenceFiles, type KeptRun } from './files.js';
 import { Progress } from './progress.js';
 import { seededScenario } from './scenario.js';
-import { serverSetupOf } from './servers.js';
+import { serverSetupOf, warnOfUnusedUpgrade } from './servers.js';
 
 const SHRINK_LIMIT_DEFAULT = '10m';
 const SIMULATED = 'it belongs to the simulator';
@@ -66,6 +66,7 @@ export async function sweepOnNats(
   const planOf = given ?? ((seed: number) => planExplicit(generateScenario(seed, version), false));
   const upgradeTo = setup.upgradeTo === undefined ? null : await versionOf(setup.upgradeTo);
   using files = await EvidenceFiles.open(flags, 'sweep-on-nats', reads);
+  if (given !== null) warnOfUnusedUpgrade(flags, given(limits.first).faults);
   using signals = new Signals();
   const kept = new Map<Group, KeptRun>();
   const onGroup = (group: Group): void => {

@@ -15,6 +15,7 @@ import { RunFolders } from './files.js';
 import { JournalFolder, withOptionalFaults } from './journals.js';
 import { planOf, playedFile, type RunFlags } from './plan.js';
 import { printDriverDiff, printRun } from './report.js';
+import { warnOfUnusedUpgrade } from '../qualify/servers.js';
 import { Signals } from '../signals.js';
 
 /** @param hasDriver  whether --on or LOCKSTEP_ON was given; if not, `streams` selects nats */
@@ -37,6 +38,7 @@ export async function run(
   const plan = flags.resume === true ? withOptionalFaults(asked) : asked;
   // Every driver checks the plan before any of them plays.
   for (const driver of drivers) driver.check?.(plan);
+  warnOfUnusedUpgrade(flags, plan.faults);
   const status = statusStream(flags);
   if (typeof file?.note === 'string') status.write(`${noteText(file.note)}\n`);
   using signals = new Signals();

@@ -137,6 +137,15 @@ onServers('streams on servers', () => {
     },
   );
 
+  it.skipIf(lacksVersions).concurrent.each([['run'], ['sweep', '--on', 'nats', '--seeds', '1']])(
+    '%s warns of a second version that no fault starts',
+    async (...words) => {
+      const flags = ['--nats-server', WITH_8152!, '--upgrade-to', FIXED!];
+      const { code, stderr } = await command([...words, scenarioOf({}), ...flags]);
+      expect([code, stderr]).toEqual([0, expect.stringContaining('no fault is an upgrade')]);
+    },
+  );
+
   it.concurrent('a stream in memory promises nothing beyond its only server', async () => {
     const streams = [...ONE, { config: { name: 'M', storage: 'memory' } }];
     const faults = [{ stop: 'r1', at: '500ms' }];
