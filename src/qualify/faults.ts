@@ -299,7 +299,7 @@ export class FaultSchedule {
   async #update({ fault, outcome, updated, changed }: Progress, changes: Json): Promise<boolean> {
     const { plan, streams, monitor, onError } = this.#options;
     const own = fault.streams.map((name) => streams.get(name)!);
-    for (const stream of own) if (!stream.has(changes)) changed.add(stream.name);
+    for (const stream of own) if (!stream.revisions.has(changes)) changed.add(stream.name);
     outcome.changedNothing = changed.size === 0;
     const refused = (error: unknown): string => {
       const { message } = toErrorData(error);

@@ -94,10 +94,12 @@ export class Leftovers {
    * so a limit can meet a message on one replica that is already gone on another.
    */
   get #mayDiffer(): boolean {
-    const { clients, config, hasChangedLimits } = this.#stream;
+    const { clients, config, revisions } = this.#stream;
     const facts = factsOfConfig(config);
     const makesRoom = discardsOld(facts) || facts.maxPerSubject > 0;
-    return hasChangedLimits || (makesRoom && clients.some((client) => 'overdueMs' in client));
+    return (
+      revisions.hasChangedLimits || (makesRoom && clients.some((client) => 'overdueMs' in client))
+    );
   }
 
   /** The most that a replica may keep, also one that cannot be read. */

@@ -6,6 +6,7 @@ import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
+import type { Span } from './disturbances.js';
 import { fullRanges, type FullRange } from './fullness.js';
 import { Occupancy } from './occupancy.js';
 import { countBelow, type Sightings } from './sightings.js';
@@ -30,6 +31,8 @@ export interface LimitPeriod {
   readonly facts: StreamFacts;
   readonly fromMs: number;
   readonly untilMs: number;
+  /** The times within it in which no server that ran can have applied it. */
+  readonly lapses?: readonly Span[];
 }
 
 /** A sequence that holds a message, or may have held one. */
@@ -119,10 +122,9 @@ export function removalsOf(
       subject === null ? 0 : Math.min(stays[at]!.leastMs, agedMs(sentMs), replacesFromMs),
   }));
   for (const [nth, period] of periods.entries()) {
-    const { facts, fromMs, untilMs } = period;
-    const note = (way: keyof Removal, at: number, atMs: number): void => {
-      if (atMs <= untilMs)
-        removals[at]![way] = Math.min(removals[at]![way], Math.max(atMs, fromMs));
+    const { facts } = period;
+    const note = (way: keyof Removal, at: number, dueMs: number): void => {
+      removals[at]![way] = Math.min(removals[at]![way], appliedMs(period, dueMs));
     };
     if (facts.maxAgeMs > 0) {
       // With markers the leader proposes each removal, and one that a fault drops comes later.
@@ -148,6 +150,13 @@ export function removalsOf(
     }
   }
   return removals;
+}
+
+/** The earliest time from `dueMs` on at which a server can have applied its limits. Infinite: there is none. */
+function appliedMs({ fromMs, untilMs, lapses = [] }: LimitPeriod, dueMs: number): number {
+  if (dueMs > untilMs) return Infinity;
+  const lapse = lapses.find((each) => each.fromMs < dueMs && dueMs < each.untilMs);
+  return lapse?.untilMs ?? Math.max(dueMs, fromMs);
 }
 
 /** The positions of a message and of the first one that can push it out. */

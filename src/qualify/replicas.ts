@@ -51,7 +51,7 @@ export class Replicas {
 
   /** The settings that had changed, until they were set again. Once it has caught up, also those of now. */
   get overwritten(): Obstacle | null {
-    return outdatedOf(this.#stream.changedOn(this.servers ?? []), 'had for a time');
+    return outdatedOf(this.#stream.revisions.changedOn(this.servers ?? []), 'had for a time');
   }
 
   /** Waits until the newest message of each source has arrived, and then for the replicas. */
@@ -87,8 +87,8 @@ export class Replicas {
 
   /** Waits until a short `max_age` has emptied it, with no new message that could start its timer. Its last sequence stays. */
   async expire(): Promise<Obstacle | null> {
-    const { name, origin, ledger, possibleConfigs, markers, workloads } = this.#stream;
-    const ageMs = maxOf(possibleConfigs.map((each) => limitOf(each, 'max_age') / 1e6));
+    const { name, origin, ledger, revisions, markers, workloads } = this.#stream;
+    const ageMs = maxOf(revisions.possible.map((each) => limitOf(each, 'max_age') / 1e6));
     const hasMarkers = this.#stream.periods(0).some(writesMarkers) || markers.size > 0;
     if (ageMs > AWAITED_AGE_MS || hasMarkers || workloads.has('timeToLive')) return null;
     const end = origin === null ? maxOf(ledger.acknowledged) : 0;
@@ -202,7 +202,7 @@ export class Replicas {
   }
 
   #miscounted(servers: readonly string[]): Obstacle | null {
-    const replicas = this.#stream.possibleConfigs.map(replicasOf);
+    const replicas = this.#stream.revisions.possible.map(replicasOf);
     if (replicas.includes(servers.length)) return null;
     const text = `it has ${counted(servers.length, 'replica')} instead of ${replicas.at(-1)!}`;
     return { symptom: 'behind', text };
@@ -211,7 +211,7 @@ export class Replicas {
   #outdated(servers: readonly string[]): Obstacle | null {
     const copies = this.#options.monitor.copiesOf(this.#stream.name);
     const keys = servers.map(
-      (server) => [server, this.#stream.outdatedKeys(copies.get(server)!)] as const,
+      (server) => [server, this.#stream.revisions.outdatedKeys(copies.get(server)!)] as const,
     );
     return outdatedOf(new Map(keys.filter(([, own]) => own.length > 0)), 'has');
   }

@@ -83,7 +83,7 @@ export class Room {
 
   /** Whether a new message can take the place of an old one. */
   get makesRoom(): boolean {
-    return this.#stream.possibleConfigs.some((config) => {
+    return this.#stream.revisions.possible.some((config) => {
       const facts = factsOfConfig(config);
       const replaces = facts.maxPerSubject > 0 && config['discard_new_per_subject'] !== true;
       return discardsOld(facts) || replaces;
@@ -216,7 +216,7 @@ export class Room {
   }
 
   #allows(usage: Usage): boolean {
-    return !this.#stream.possibleConfigs.some((config) => mayRefuse(config, usage));
+    return !this.#stream.revisions.possible.some((config) => mayRefuse(config, usage));
   }
 
   get #largest(): number {

@@ -127,11 +127,11 @@ export class StreamCopies {
   }
 
   #excessIn(copies: readonly ReportedCopy[], readMs: number): Obstacle[] {
-    const { origin, possibleConfigs: configs, subjectOf, sizes, watch, ledger } = this.#stream;
+    const { origin, revisions, subjectOf, sizes, watch, ledger } = this.#stream;
     const firsts = new Map(ledger.messages.toReversed().map((each) => [subjectOf(each), each]));
     const periods = origin === null ? this.#stream.periods(readMs) : [];
     return excessIn(copies, {
-      configs,
+      configs: revisions.possible,
       periods,
       subjectOf,
       sizes,

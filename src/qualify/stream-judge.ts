@@ -343,7 +343,7 @@ export class StreamJudge {
 
   /** Nothing is promised of a stream after a majority of its copies was erased. */
   #unlessErased(reasons: Reason[]): Reason[] {
-    const { config, fewestReplicas } = this.stream;
+    const { confirmed: config, fewestReplicas } = this.stream.revisions;
     const storage = isInMemory(config) ? 'memory' : writesLate(config) ? 'buffer' : 'file';
     const erased = this.#options.monitor.erasedAtOnce(this.stream.name, storage);
     if (reasons.length === 0 || erased <= toleratedOf(fewestReplicas)) return reasons;

@@ -1,5 +1,4 @@
-/** One stream of a run: the configurations that it had, and the messages that it should hold. */
-import { isDeepStrictEqual } from 'node:util';
+/** One stream of a run: its clients, and the messages that it should hold. */
 import { maxOf, minOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
@@ -14,7 +13,6 @@ import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import type { Selection } from '../verify/selection.js';
 import { Alterations } from './alterations.js';
 import {
-  changedKeys,
   factsOfConfig,
   forServer,
   FULL,
@@ -22,14 +20,12 @@ import {
   hasSources,
   inputsOf,
   isQueue,
-  isSet,
   refusingLimits,
   replicasOf,
   retentionOf,
   selectionOf,
 } from './config.js';
 import type { StreamConfig } from './config.js';
-import type { Span } from './disturbances.js';
 import {
   Ledger,
   MARKER_HEADER,
@@ -47,6 +43,7 @@ import {
 } from './limits.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
+import { Revisions } from './revisions.js';
 import { StreamWatch } from './watch.js';
 import { TestedConsumer } from './workloads/consumer.js';
 import { WORKLOADS, type WorkloadName } from './workloads/list.js';
@@ -73,20 +70,6 @@ interface Marker {
   readonly readMs?: number;
 }
 
-interface Revision {
-  readonly config: StreamConfig;
-  /** When it was first sent. */
-  readonly fromMs: number;
-  /** The same as the servers confirmed it, with their defaults. Unset: no response came. */
-  answer?: Json;
-  /** They have answered with an error, and have not confirmed it since. */
-  isRefused?: boolean;
-  /** The servers have confirmed a later one. */
-  isReplaced: boolean;
-  /** When the last server was seen to apply a later one; null: one may still apply this one. */
-  untilMs: number | null;
-}
-
 export interface StreamOptions extends Pick<
   Context,
   'admin' | 'prng' | 'inventory' | 'disturbances'
@@ -111,6 +94,7 @@ export class TestedStream {
   readonly clients: readonly Client[];
   /** Those of each client during the faults. */
   readonly steps = new Map<Client, readonly Attempt[]>();
+  readonly revisions: Revisions;
   readonly watch: StreamWatch;
   readonly alterations: Alterations;
   readonly mayForget: Context['mayForget'];
@@ -126,18 +110,9 @@ export class TestedStream {
   readonly untested: string[] = [];
   /** The delete markers that were read, by sequence. */
   readonly markers = new Map<number, Marker>();
-  /** By server: the keys that its copy had changed, until they were set again. */
-  readonly #overwritten = new Map<string, readonly string[]>();
-  /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
-  readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
-  /** Every configuration that was sent. */
-  readonly #history: Revision[];
-  #config: StreamConfig;
-  /** The same as the servers report it, with their defaults. */
-  #reported: Json = {};
   #updating: Promise<unknown> = Promise.resolve();
 
   constructor({ plan, position, origins, ...shared }: StreamOptions) {
@@ -157,20 +132,16 @@ export class TestedStream {
     this.#admin = admin;
     this.mayForget = (fromMs, untilMs) =>
       shared.disturbances
-        .exitsWhileAlone(fromMs, untilMs, this.#timesAlone)
+        .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
         .some(({ server }) => this.watch.sightings.has(server));
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
-    this.#history = [{ config, fromMs: 0, isReplaced: false, untilMs: null }];
-    this.#config = config;
+    this.revisions = new Revisions(config, origin?.revisions ?? null);
     const contextOf = (label: string): Context => ({
       ...shared,
       stream: this.name,
-      configs: () => this.#history.map((revision) => revision.config),
-      configsSince: (fromMs) =>
-        this.#history
-          .filter(({ untilMs }) => (untilMs ?? fromMs) >= fromMs)
-          .map((each) => each.config),
+      configs: () => this.revisions.configs,
+      configsSince: (fromMs) => this.revisions.since(fromMs),
       prng: prng.fork(label),
       ledger: this.ledger,
       publisher: this.publisher,
@@ -198,13 +169,6 @@ export class TestedStream {
     return this.origin === null ? [this] : this.origins;
   }
 
-  /** When it can have had one replica. */
-  get #timesAlone(): Span[] {
-    return this.#history
-      .filter(({ config }) => replicasOf(config) === 1)
-      .map(({ fromMs, untilMs }) => ({ fromMs, untilMs: untilMs ?? Infinity }));
-  }
-
   readonly releasedMs = (seq: number, message: Published | null): number =>
     minOf(this.clients.map((client) => client.releasedMs?.(seq, message) ?? Infinity));
 
@@ -213,12 +177,7 @@ export class TestedStream {
 
   /** The latest configuration that the servers confirmed. */
   get config(): StreamConfig {
-    return this.#config;
-  }
-
-  /** The configurations that it may have: several, after an update without a response. */
-  get possibleConfigs(): StreamConfig[] {
-    return this.#history.filter(({ isReplaced }) => !isReplaced).map(({ config }) => config);
+    return this.revisions.confirmed;
   }
 
   /** Whether it, or a stream that it copies, writes delete markers. */
@@ -255,54 +214,24 @@ export class TestedStream {
 
   /** A server takes whole seconds. Upstream: filestore.go, handleRemovalOrSdm. */
   get #markerLivesMs(): number[] {
-    return this.#history.map(
-      ({ config }) => 1_000 * Math.floor(numberOf(config['subject_delete_marker_ttl']) / 1e9),
+    return this.revisions.configs.map(
+      (config) => 1_000 * Math.floor(numberOf(config['subject_delete_marker_ttl']) / 1e9),
     );
-  }
-
-  get hasChangedLimits(): boolean {
-    const { config: first } = this.#history[0]!;
-    const isLimit = (key: string): boolean => key !== 'description';
-    return this.#history.some(({ config }) => changedKeys(config, first).some(isLimit));
-  }
-
-  get fewestReplicas(): number {
-    return minOf(this.#history.map(({ config }) => replicasOf(config)));
   }
 
   /** The features by which findings are grouped: `mirror, 1 replica, max_msg_size`. */
   get traits(): string {
-    const configs = this.#history.map(({ config }) => config);
+    const { configs, fewestReplicas } = this.revisions;
     const isScaled = new Set(configs.map(replicasOf)).size > 1;
-    const size = isScaled ? 'scaled' : this.fewestReplicas === 1 ? '1 replica' : 'replicated';
+    const size = isScaled ? 'scaled' : fewestReplicas === 1 ? '1 replica' : 'replicated';
     const markers = this.hasMarkers ? ', delete markers' : '';
     if (this.origin === null)
-      return `${KINDS[retentionOf(this.#config)] ?? 'stream'}, ${size}${markers}`;
-    if (hasSources(this.#config)) return `sources, ${size}`;
+      return `${KINDS[retentionOf(this.config)] ?? 'stream'}, ${size}${markers}`;
+    if (hasSources(this.config)) return `sources, ${size}`;
     const limits = configs.flatMap((config) => [...refusingLimits(config).keys()]);
     // A full mirror refuses every message, so that limit is the one that counts.
     const limit = limits.find((each) => each === FULL) ?? limits[0];
     return `mirror, ${size}${limit === undefined ? '' : `, ${limit}`}`;
-  }
-
-  /** Whether an update with these changes would leave the configuration as it is. */
-  has(changes: Json): boolean {
-    const before = { ...this.#config, ...this.#reported };
-    return isDeepStrictEqual({ ...before, ...changes }, before);
-  }
-
-  /** The keys in which a copy differs from the latest update. */
-  outdatedKeys(copy: { readonly config: Json }): readonly string[] {
-    const latest = this.#history.filter(({ isReplaced }) => !isReplaced);
-    return this.#differences(copy.config, latest);
-  }
-
-  /** By server: the keys that its copy has changed by itself, or had changed for a time. */
-  changedOn(servers: readonly string[]): Map<string, readonly string[]> {
-    const now = [...this.#changed].flatMap(([server, { keys, isSure }]) =>
-      isSure && servers.includes(server) ? [[server, keys] as const] : [],
-    );
-    return new Map([...this.#overwritten, ...now]);
   }
 
   /** Whether a limit or a client, also of a stream that it copies, can have removed a message. */
@@ -320,7 +249,7 @@ export class TestedStream {
    * @param updates  the changes that are still to come
    */
   needsTail(updates: readonly Json[]): boolean {
-    const configs = [{}, ...updates].map((changes) => ({ ...this.#config, ...changes }));
+    const configs = [{}, ...updates].map((changes) => ({ ...this.config, ...changes }));
     const isFree = (config: Json): boolean =>
       !isQueue(config) && numberOf(config['max_consumers']) <= 0;
     const removes = configs.some((config) => removesMessages({ facts: factsOfConfig(config) }));
@@ -331,30 +260,11 @@ export class TestedStream {
   observe(monitor: ClusterMonitor): void {
     this.watch.observe(monitor);
     void this.watch.ask(monitor, this.mayLackMessages);
-    this.#noteReverted(monitor);
-    this.#endOldLimits(monitor);
-  }
-
-  /**
-   * A server that is away during an update applies the old limits until it hears of the new ones.
-   * So the old limits end only when every server answers, and every copy has the new ones.
-   */
-  #endOldLimits(monitor: ClusterMonitor): void {
-    const ending = this.#history.filter(
-      ({ isReplaced, untilMs }) => isReplaced && untilMs === null,
-    );
-    if (ending.length === 0 || !monitor.answersEverywhere) return;
-    const copies = [...monitor.copiesOf(this.name).values()];
-    if (copies.some((copy) => this.outdatedKeys(copy).length > 0)) return;
-    for (const revision of ending) revision.untilMs = Date.now();
+    this.revisions.observe(monitor);
   }
 
   periods(nowMs: number): LimitPeriod[] {
-    return this.#history.map(({ config, fromMs, untilMs }) => ({
-      facts: factsOfConfig(config),
-      fromMs,
-      untilMs: untilMs ?? nowMs,
-    }));
+    return this.revisions.periods(nowMs);
   }
 
   /** A message's subject in this stream; null: the stream does not select the message. */
@@ -391,16 +301,16 @@ export class TestedStream {
   /** Errors: usage, with the server's reason; timeout; interrupted. */
   async create(signal: AbortSignal): Promise<void> {
     try {
-      await placed(() => this.#admin.createStream(forServer(this.#config)), signal);
+      await placed(() => this.#admin.createStream(forServer(this.config)), signal);
       for (const consumer of this.consumers) await consumer.create();
     } catch (error) {
       throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error);
     }
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
-    this.#confirm(this.#config, objectOf(config));
+    this.#confirm(this.config, objectOf(config));
     for (const { name, sent, answer } of this.consumers)
       this.#checkKnown(sent, answer, `the consumer ${name}`);
-    if (retentionOf(this.#config) === 'interest') await this.#untilInterested();
+    if (retentionOf(this.config) === 'interest') await this.#untilInterested();
   }
 
   /** A replica does not store what comes before it has heard of a consumer. Errors: timeout. */
@@ -419,7 +329,7 @@ export class TestedStream {
    */
   update(changes: Json, monitor: ClusterMonitor): Promise<string | null> {
     const updated = this.#updating.then(() => {
-      this.#noteOverwritten(monitor);
+      this.revisions.noteOverwritten(monitor);
       return this.#update(changes);
     });
     this.#updating = updated.catch(() => undefined);
@@ -428,78 +338,28 @@ export class TestedStream {
 
   /** The changes that lift the limits at which it refuses messages; null: it has no such limit. */
   get lifts(): Json | null {
-    const lifts = this.possibleConfigs.flatMap((config) => [...refusingLimits(config).values()]);
+    const lifts = this.revisions.possible.flatMap((config) => [...refusingLimits(config).values()]);
     if (lifts.length === 0) return null;
     return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
   }
 
-  /** An update sends the whole configuration. */
-  #noteOverwritten(monitor: ClusterMonitor): void {
-    for (const [server, { config }] of monitor.copiesOf(this.name)) {
-      const keys = this.#neverSent(config);
-      if (keys.length > 0) this.#overwritten.set(server, keys);
-    }
-  }
-
-  /** A single report may come from a copy that is being rebuilt. */
-  #noteReverted(monitor: ClusterMonitor): void {
-    for (const [server, { config }] of monitor.copiesOf(this.name)) {
-      const [keys, before] = [this.#neverSent(config), this.#changed.get(server)];
-      if (keys.length > 0) this.#changed.set(server, { keys, isSure: before !== undefined });
-      else if (this.#changed.delete(server) && before!.isSure)
-        this.#overwritten.set(server, before!.keys);
-    }
-  }
-
-  /** A copy may lag, but only with an earlier configuration. */
-  #neverSent(config: Json): string[] {
-    return this.#differences(config, this.#history);
-  }
-
-  #differences(reported: Json, revisions: readonly Revision[]): string[] {
-    const isSized = revisions.some(({ config }) => replicasOf(config) === replicasOf(reported));
-    return [...this.#nearest(reported, revisions), ...(isSized ? [] : ['num_replicas'])];
-  }
-
-  /** The keys in which a reported configuration differs from the revision that is most like it. */
-  #nearest(reported: Json, revisions: readonly Revision[]): string[] {
-    // A mirror takes this setting from its origin, whenever it starts or is updated.
-    const inherited = (this.origin === null ? [] : this.origin.#history).map(({ config, answer }) =>
-      isSet((answer ?? config)['allow_direct']),
-    );
-    const counts = (key: string): boolean => key !== 'mirror_direct' || new Set(inherited).size < 2;
-    return revisions
-      .map(({ config, answer }) => changedKeys(reported, forServer(config), answer).filter(counts))
-      .sort((one, other) => one.length - other.length)[0]!;
-  }
-
   async #update(changes: Json): Promise<string | null> {
-    // An update without an answer may have happened, and some keys cannot be set back.
-    const { config: sent } = this.#history.findLast(({ isRefused }) => isRefused !== true)!;
-    const config = { ...sent, ...changes, name: this.name };
-    const isRetry = isDeepStrictEqual(this.#history.at(-1)!.config, config);
-    if (!isRetry)
-      this.#history.push({ config, fromMs: Date.now(), isReplaced: false, untilMs: null });
+    const { config, isRetry } = this.revisions.send(changes);
     let answer: Json;
     try {
       answer = await this.#admin.updateStream(forServer(config));
     } catch (error) {
       if (REJECTED.includes(apiErrorOf(error))) throw this.#refusal(error);
-      const latest = this.#history.at(-1)!;
-      if (!isRetry) latest.isRefused = apiErrorOf(error) !== null && !isTransient(error);
+      if (!isRetry && apiErrorOf(error) !== null && !isTransient(error)) this.revisions.refuse();
       return toErrorData(error).message;
     }
-    this.#history.at(-1)!.isRefused = false;
     this.#confirm(changes, objectOf(answer['config']));
-    this.#config = config;
-    for (const earlier of this.#history.slice(0, -1)) earlier.isReplaced = true;
     return null;
   }
 
-  /** Notes the servers' answer to the latest configuration. Errors: usage, if they ignored a key. */
+  /** Errors: usage, if the servers ignored a key. */
   #confirm(sent: Json, answer: Json): void {
-    this.#history.at(-1)!.answer = answer;
-    this.#reported = answer;
+    this.revisions.confirm(answer);
     this.#checkKnown(sent, answer, this.name);
   }
 

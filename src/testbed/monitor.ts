@@ -1,5 +1,5 @@
 /** Polls each server's monitoring port for its own copies of the streams. */
-import { getOrInsert, maxOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import type { StreamState } from '../core/stream/types.js';
 import { passes } from '../io/waits.js';
 import { complaintOf, streamsOn, type ConfiguredStream } from '../nats/servers/monitor.js';
@@ -19,6 +19,8 @@ export class ClusterMonitor {
   readonly #servers: readonly NatsServer[];
   /** By server. One that is down or does not answer has no entry. */
   readonly #views = new Map<string, ReadonlyMap<string, ConfiguredStream>>();
+  /** By server that was down or frozen at the last poll: the time of that, in milliseconds since 1970. */
+  readonly #downMs = new Map<string, number>();
   readonly #furthest = new Map<string, Progress>();
   /** By server: the streams that it had when it last answered. */
   readonly #held = new Map<string, readonly string[]>();
@@ -50,6 +52,13 @@ export class ClusterMonitor {
 
   get answersEverywhere(): boolean {
     return this.#views.size === this.#servers.length;
+  }
+
+  /** When all servers that did not answer were last seen down or frozen; null: one of them may run. */
+  get restWasDownMs(): number | null {
+    const rest = this.#servers.filter(({ name }) => !this.#views.has(name));
+    const timesMs = rest.flatMap(({ name }) => this.#downMs.get(name) ?? []);
+    return timesMs.length === rest.length ? minOf(timesMs) : null;
   }
 
   /** @param onPoll  called after each round */
@@ -125,6 +134,8 @@ export class ClusterMonitor {
 
   async #poll(server: NatsServer): Promise<void> {
     const { name } = server;
+    if (server.isUp) this.#downMs.delete(name);
+    else this.#downMs.set(name, Date.now());
     const isRunning = (): boolean => server.isUp && !server.isInTransition;
     const view = isRunning() ? await streamsOn(server, this.account) : null;
     if (view === null || !isRunning()) {

@@ -712,7 +712,9 @@ it.each<[string, Json, string[]]>([
   const mirror = new TestedStream({ plan, position: 1, origins: [origin], admin, ...SHARED });
   await mirror.create(new AbortController().signal);
   await origin.update(changes, monitor);
-  expect(mirror.outdatedKeys({ config: { ...config, mirror_direct: false } })).toEqual(keys);
+  expect(mirror.revisions.outdatedKeys({ config: { ...config, mirror_direct: false } })).toEqual(
+    keys,
+  );
 });
 
 it.each([

@@ -418,6 +418,17 @@ describe('a limit that acts later hides nothing', () => {
     expect(textsOf(check(published, end, { periods, watched }))).toEqual(texts);
   });
 
+  it.each([
+    [21, []],
+    [22, []],
+    [23, ['lost']],
+  ])('a limit that lapses for %i s, and a removal that is seen after 22 s', (untilS, symptoms) => {
+    const lapses = [{ fromMs: 5 * SECOND, untilMs: untilS * SECOND }];
+    const old = [{ ...period({ max_msgs: 10 }), lapses }, period({})];
+    const watched = seen([21, 12, 21], [22, 13, 22]);
+    expect(symptomsOf(check(published, end, { periods: old, watched }))).toEqual(symptoms);
+  });
+
   it('a limit explains nothing before it was set', () => {
     const late = [period({}), { ...period({ max_msgs: 10 }), fromMs: 25 * SECOND }];
     const watched = seen([19.5, 11, 20], [20.5, 11, 21]);

@@ -15,7 +15,7 @@ it.each([
     publisher: { refused: [] },
     hasMarkers: false,
     subjectOf: ({ subject }: Published) => subject,
-    possibleConfigs: [{ discard: 'new', max_bytes: 8_000 }],
+    revisions: { possible: [{ discard: 'new', max_bytes: 8_000 }] },
   } as unknown as TestedStream;
   const state = { messages: sizes.length, bytes: 8_000 };
   expect(new Room(stream).takes({ subject: 'a', size: 16 }, state)).toBe(hasRoom);

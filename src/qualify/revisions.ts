@@ -1,0 +1,208 @@
+/** The configurations that were sent for one stream, when each can have been in force, and how its copies differ from them. */
+import { isDeepStrictEqual } from 'node:util';
+import { minOf } from '../base/collections.js';
+import type { Json } from '../base/json.js';
+import type { ClusterMonitor } from '../testbed/monitor.js';
+import { changedKeys, factsOfConfig, forServer, isSet, replicasOf } from './config.js';
+import type { StreamConfig } from './config.js';
+import type { Span } from './disturbances.js';
+import type { LimitPeriod } from './limits.js';
+
+type Monitor = Pick<ClusterMonitor, 'answersEverywhere' | 'copiesOf' | 'restWasDownMs'>;
+
+interface Revision {
+  readonly config: StreamConfig;
+  /** When it was first sent. */
+  readonly fromMs: number;
+  /** The same as the servers confirmed it, with their defaults. Unset: no response came. */
+  answer?: Json;
+  /** They have answered with an error, and have not confirmed it since. */
+  isRefused?: boolean;
+  /** The servers have confirmed a later one. */
+  isReplaced: boolean;
+  /** When the last server was seen to apply a later one; null: one may still apply this one. */
+  untilMs: number | null;
+  /** The times before that in which all servers that ran had a later one. */
+  readonly lapses: Span[];
+  /** The last of them, if it had not ended at the latest poll. */
+  lapse: Span | null;
+}
+
+export class Revisions {
+  readonly #all: Revision[] = [];
+  readonly #name: string;
+  readonly #origin: Revisions | null;
+  /** By server: the keys that its copy had changed, until they were set again. */
+  readonly #overwritten = new Map<string, readonly string[]>();
+  /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
+  readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
+
+  /** @param origin  those of the first stream that it copies */
+  constructor(first: StreamConfig, origin: Revisions | null) {
+    this.#name = first.name;
+    this.#origin = origin;
+    this.#add(first, 0);
+  }
+
+  get configs(): StreamConfig[] {
+    return configsOf(this.#all);
+  }
+
+  /** The latest configuration that the servers confirmed. */
+  get confirmed(): StreamConfig {
+    return this.#latest[0]!.config;
+  }
+
+  /** The configurations that it may have: several, after an update without a response. */
+  get possible(): StreamConfig[] {
+    return configsOf(this.#latest);
+  }
+
+  get #latest(): Revision[] {
+    return this.#all.filter(({ isReplaced }) => !isReplaced);
+  }
+
+  get hasChangedLimits(): boolean {
+    const { config: first } = this.#all[0]!;
+    const isLimit = (key: string): boolean => key !== 'description';
+    return this.configs.some((config) => changedKeys(config, first).some(isLimit));
+  }
+
+  get fewestReplicas(): number {
+    return minOf(this.configs.map(replicasOf));
+  }
+
+  /** When it can have had one replica. */
+  get timesAlone(): Span[] {
+    return this.#all
+      .filter(({ config }) => replicasOf(config) === 1)
+      .map(({ fromMs, untilMs }) => ({ fromMs, untilMs: untilMs ?? Infinity }));
+  }
+
+  since(fromMs: number): StreamConfig[] {
+    return configsOf(this.#all.filter(({ untilMs }) => (untilMs ?? fromMs) >= fromMs));
+  }
+
+  periods(nowMs: number): LimitPeriod[] {
+    return this.#all.map(({ config, fromMs, untilMs, lapses }) => ({
+      facts: factsOfConfig(config),
+      fromMs,
+      untilMs: untilMs ?? nowMs,
+      lapses,
+    }));
+  }
+
+  /** Whether an update with these changes would leave the configuration as it is. */
+  has(changes: Json): boolean {
+    const { config, answer } = this.#latest[0]!;
+    const before = { ...config, ...answer };
+    return isDeepStrictEqual({ ...before, ...changes }, before);
+  }
+
+  /** Notes an update that is about to be sent. */
+  send(changes: Json): { readonly config: StreamConfig; readonly isRetry: boolean } {
+    // An update without an answer may have happened, and some keys cannot be set back.
+    const { config: sent } = this.#all.findLast(({ isRefused }) => isRefused !== true)!;
+    const config = { ...sent, ...changes, name: this.#name };
+    const isRetry = isDeepStrictEqual(this.#all.at(-1)!.config, config);
+    if (!isRetry) this.#add(config, Date.now());
+    return { config, isRetry };
+  }
+
+  /** The servers have refused the latest configuration, at its only attempt. */
+  refuse(): void {
+    this.#all.at(-1)!.isRefused = true;
+  }
+
+  /** Notes the servers' answer to the latest configuration. */
+  confirm(answer: Json): void {
+    Object.assign(this.#all.at(-1)!, { answer, isRefused: false });
+    for (const earlier of this.#all.slice(0, -1)) earlier.isReplaced = true;
+  }
+
+  /** The keys in which a copy differs from the latest update. */
+  outdatedKeys(copy: { readonly config: Json }): readonly string[] {
+    return this.#differences(copy.config, this.#latest);
+  }
+
+  /** By server: the keys that its copy has changed by itself, or had changed for a time. */
+  changedOn(servers: readonly string[]): Map<string, readonly string[]> {
+    const now = [...this.#changed].flatMap(([server, { keys, isSure }]) =>
+      isSure && servers.includes(server) ? [[server, keys] as const] : [],
+    );
+    return new Map([...this.#overwritten, ...now]);
+  }
+
+  /** Call it after each poll. */
+  observe(monitor: Monitor): void {
+    this.#noteReverted(monitor);
+    this.#endOldLimits(monitor);
+  }
+
+  /** Call it before an update, which sends the whole configuration. */
+  noteOverwritten(monitor: Monitor): void {
+    for (const [server, { config }] of monitor.copiesOf(this.#name)) {
+      const keys = this.#neverSent(config);
+      if (keys.length > 0) this.#overwritten.set(server, keys);
+    }
+  }
+
+  #add(config: StreamConfig, fromMs: number): void {
+    this.#all.push({ config, fromMs, isReplaced: false, untilMs: null, lapses: [], lapse: null });
+  }
+
+  /**
+   * A server that is away during an update applies the old limits until it hears of the new ones.
+   * So the old limits end only when every server answers, and every copy has the new ones. While
+   * that server is down, they lapse.
+   */
+  #endOldLimits(monitor: Monitor): void {
+    const ending = this.#all.filter(({ isReplaced, untilMs }) => isReplaced && untilMs === null);
+    if (ending.length === 0) return;
+    const copies = [...monitor.copiesOf(this.#name).values()];
+    const isApplied = copies.every((copy) => this.outdatedKeys(copy).length === 0);
+    const downMs = isApplied ? monitor.restWasDownMs : null;
+    for (const revision of ending) {
+      if (isApplied && monitor.answersEverywhere) revision.untilMs = Date.now();
+      else if (downMs === null) revision.lapse = null;
+      else if (revision.lapse !== null) revision.lapse.untilMs = downMs;
+      else revision.lapses.push((revision.lapse = { fromMs: Date.now(), untilMs: 0 }));
+    }
+  }
+
+  /** A single report may come from a copy that is being rebuilt. */
+  #noteReverted(monitor: Monitor): void {
+    for (const [server, { config }] of monitor.copiesOf(this.#name)) {
+      const [keys, before] = [this.#neverSent(config), this.#changed.get(server)];
+      if (keys.length > 0) this.#changed.set(server, { keys, isSure: before !== undefined });
+      else if (this.#changed.delete(server) && before!.isSure)
+        this.#overwritten.set(server, before!.keys);
+    }
+  }
+
+  /** A copy may lag, but only with an earlier configuration. */
+  #neverSent(config: Json): string[] {
+    return this.#differences(config, this.#all);
+  }
+
+  #differences(reported: Json, revisions: readonly Revision[]): string[] {
+    const isSized = revisions.some(({ config }) => replicasOf(config) === replicasOf(reported));
+    return [...this.#nearest(reported, revisions), ...(isSized ? [] : ['num_replicas'])];
+  }
+
+  /** The keys in which a reported configuration differs from the revision that is most like it. */
+  #nearest(reported: Json, revisions: readonly Revision[]): string[] {
+    // A mirror takes this setting from its origin, whenever it starts or is updated.
+    const inherited = (this.#origin === null ? [] : this.#origin.#all).map(({ config, answer }) =>
+      isSet((answer ?? config)['allow_direct']),
+    );
+    const counts = (key: string): boolean => key !== 'mirror_direct' || new Set(inherited).size < 2;
+    return revisions
+      .map(({ config, answer }) => changedKeys(reported, forServer(config), answer).filter(counts))
+      .sort((one, other) => one.length - other.length)[0]!;
+  }
+}
+
+function configsOf(revisions: readonly Revision[]): StreamConfig[] {
+  return revisions.map(({ config }) => config);
+}

@@ -1,0 +1,54 @@
+/** When the limits of a replaced configuration end. */
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import type { LimitPeriod } from '../../../src/qualify/limits.js';
+import { Revisions } from '../../../src/qualify/revisions.js';
+import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
+
+const OLD = { name: 'S', max_msgs: 10 };
+const NEW = { name: 'S', max_msgs: 1_000 };
+
+/** What one poll shows of n3. The other servers have the new limit. */
+type Third = Json | 'down' | 'silent';
+
+beforeEach(() => void vi.useFakeTimers({ now: 0 }));
+afterEach(() => void vi.useRealTimers());
+
+/** One poll a second follows the update. */
+function oldLimitAfter(polls: readonly Third[]): LimitPeriod {
+  const revisions = new Revisions(OLD, null);
+  revisions.confirm(OLD);
+  revisions.send(NEW);
+  revisions.confirm(NEW);
+  for (const third of polls) {
+    vi.advanceTimersByTime(1_000);
+    const configs = typeof third === 'string' ? [NEW, NEW] : [NEW, NEW, third];
+    revisions.observe({
+      answersEverywhere: configs.length === 3,
+      restWasDownMs: third === 'silent' ? null : third === 'down' ? Date.now() : Infinity,
+      copiesOf: () => new Map(configs.map((config, at) => [`n${at + 1}`, { config }])),
+    } as unknown as ClusterMonitor);
+  }
+  return revisions.periods(Infinity)[0]!;
+}
+
+it.each<[string, Third[], number, number[][]]>([
+  ['all have the update', [NEW], 1_000, []],
+  ['one applies it late', [OLD, OLD, NEW], 3_000, []],
+  ['one does not answer', ['silent', 'silent'], Infinity, []],
+  ['one is down', ['down', 'down', 'down', 'silent', OLD, NEW], 6_000, [[1_000, 3_000]]],
+  [
+    'one is down twice',
+    ['down', 'down', OLD, 'down', 'down'],
+    Infinity,
+    [
+      [1_000, 2_000],
+      [4_000, 5_000],
+    ],
+  ],
+])('%s', (_, polls, untilMs, lapses) => {
+  expect(oldLimitAfter(polls)).toMatchObject({
+    untilMs,
+    lapses: lapses.map(([fromMs, endMs]) => ({ fromMs, untilMs: endMs })),
+  });
+});
