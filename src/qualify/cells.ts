@@ -12,7 +12,7 @@ export interface CellRun {
   readonly findings: readonly Finding[];
   /** Why it proves less than it should, apart from its findings; null: it does not. */
   readonly gap: string | null;
-  /** The streams that it did not leave inconclusive. */
+  /** The streams that it did not leave inconclusive. None, if a fault did not happen. */
   readonly decided: readonly string[];
   readonly untested: Untested;
 }
@@ -75,7 +75,8 @@ export class CellRunner {
     if (findings.length > 0) cell.report ??= onFailure(run);
     const isOpen = summary.verdict !== 'held' && findings.length === 0;
     const gap = gapOf(summary) ?? (isOpen ? summary.verdict : null);
-    const decided = summary.streams.filter(({ verdict }) => verdict !== 'inconclusive');
+    const isWhole = summary.faults.every(({ status }) => status === 'installed');
+    const decided = summary.streams.filter(({ verdict }) => isWhole && verdict !== 'inconclusive');
     return { seed, findings, gap, decided: decided.map(({ name }) => name), untested };
   }
 }

@@ -3,6 +3,7 @@ import { slotsOf } from '../base/member.js';
 import { createPrng } from '../base/prng.js';
 import type { ServerSetup } from '../testbed/testbed.js';
 import { emptyCell, type Cell, type CellRun, type CellRunner, type Planned } from './cells.js';
+import { survivesRestart } from './config.js';
 import { subjectOf, type Finding } from './findings.js';
 import { planExplicit, type StreamsPlan } from './plan.js';
 import type { StreamsRun } from './run.js';
@@ -10,6 +11,7 @@ import type { StreamFault } from './schema.js';
 import {
   assess,
   hasFailed,
+  LARGER,
   PAIRS_AFTER_FAILURE,
   type Assessment,
   type Outcome,
@@ -74,7 +76,8 @@ export function rowsOf(
     if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade'))
       return bothWays(name, planOf);
     const row: Row = { name, planOf, runsBoth, cells: [cell(old), cell(next)] };
-    return isUpgraded
+    const survives = planOf(1).streams.some(({ config }) => survivesRestart(config));
+    return isUpgraded && survives
       ? [row, ...bothWays(name, (seed) => withRollingUpgrade(planOf(seed)))]
       : [row];
   });
@@ -140,13 +143,22 @@ export function assessRow(
     : assessment;
 }
 
-/** A finding has nothing to be compared with if the other run left its stream undecided. */
+/**
+ * A finding has nothing to be compared with if the other run left its stream undecided. That is a gap,
+ * unless the other version has decided the stream with that seed, or shows the same with another.
+ */
 export function pairsOf({ cells: [old, next] }: Row): [old: CellRun, next: CellRun][] {
   const beside = (run: CellRun, at: number, { runs }: Cell): CellRun => {
     const decides = ({ decided }: CellRun, { stream }: Finding): boolean =>
       stream === null || decided.includes(stream);
+    const isMatched = (finding: Finding, other: CellRun): boolean => {
+      if (other.seed === run.seed) return decides(other, finding);
+      const { amounts } = outcomeOf(other);
+      const own = outcomeOf({ ...run, findings: [finding] }).amounts;
+      return [...own].every(([key, amount]) => amount < LARGER * (amounts.get(key) ?? 0));
+    };
     const findings = run.findings.filter((each) => decides(runs[at]!, each));
-    const alone = run.findings.find((each) => !runs.some((other) => decides(other, each)));
+    const alone = run.findings.find((each) => !runs.some((other) => isMatched(each, other)));
     const gap =
       alone && `${alone.symptom} on ${subjectOf(alone)}, which the other version left undecided`;
     return { ...run, findings, gap: run.gap ?? gap ?? null };

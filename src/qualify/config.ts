@@ -174,6 +174,10 @@ export function isInMemory(config: Json): boolean {
   return config['storage'] === 'memory';
 }
 
+export function survivesRestart(config: Json): boolean {
+  return !isInMemory(config) || replicasOf(config) > 1;
+}
+
 /** Whether the server acknowledges a message before it writes it. */
 export function writesLate(config: Json): boolean {
   return config['persist_mode'] === 'async';

@@ -12,6 +12,7 @@ import {
   isQueue,
   originsOf,
   replicasOf,
+  survivesRestart,
   writesLate,
   type StreamConfig,
 } from './config.js';
@@ -215,7 +216,7 @@ export function generateFaults(
     ...hands[seed % hands.length]!(),
     !isVolatile && { ...prng.pick('further', [...CRASHES, freeze])(cluster), ...at() },
   ].filter((fault) => fault !== false);
-  const survivesNoRestart = configs.every((each) => isInMemory(each) && replicasOf(each) === 1);
+  const survivesNoRestart = !configs.some(survivesRestart);
   const canMiss =
     configs.length > 1 &&
     configs.some((config) => replicasOf(config) < servers) &&

@@ -205,7 +205,7 @@ export class Replicas {
     const replicas = this.#stream.revisions.possible.map(replicasOf);
     if (replicas.includes(servers.length)) return null;
     const text = `it has ${counted(servers.length, 'replica')} instead of ${replicas.at(-1)!}`;
-    return { symptom: 'behind', text };
+    return { symptom: 'behind', parts: ['num_replicas'], text };
   }
 
   #outdated(servers: readonly string[]): Obstacle | null {

@@ -43,7 +43,7 @@ export interface Rules {
   /** The rows of the comparison, which share its chance of an error. */
   readonly rows: number;
   readonly maxRuns: number;
-  /** The runs of this many first pairs were apart in time. The machine may have changed, so they get no bet. */
+  /** The runs of this many first pairs were apart in time. The machine may have changed, so they get no bet, and none speaks for the new version. */
   readonly apart?: number;
 }
 
@@ -66,7 +66,7 @@ export function assess(pairs: readonly Pair[], { rows, maxRuns, apart = 0 }: Rul
   const worse = pairs.filter((pair) => [...signsOf(pair).values()].some(({ sign }) => sign > 0));
   const needed = worse.length === 0 ? Math.min(maxRuns, PAIRS_AFTER_FAILURE) : PAIRS_TO_LEVEL;
   // Other seeds have other faults, so a bug that was fixed there does not make up for these.
-  const open = suspect === null ? oftenWorse(pairs) : [];
+  const open = suspect === null ? oftenWorse(pairs, apart) : [];
   const isLevel = suspect === null && pairs.length >= needed;
   if (isLevel && open.length === 0) {
     if (pairs.some(([, next]) => hasFailed(next))) return final('fails on both');
@@ -98,9 +98,10 @@ function lacksEvidence(pairs: readonly Pair[]): boolean {
 }
 
 /** The seeds with which the new version was never better in a symptom, and often worse. */
-function oftenWorse(pairs: readonly Pair[]): { seed: number; symptom: string }[] {
+function oftenWorse(pairs: readonly Pair[], apart: number): { seed: number; symptom: string }[] {
   const bySeed = new Map<number, ReturnType<typeof signsOf>[]>();
-  for (const pair of pairs) getOrInsert(bySeed, pair[0].seed, () => []).push(signsOf(pair));
+  for (const [at, pair] of pairs.entries())
+    getOrInsert(bySeed, pair[0].seed, () => []).push(signsOf(pair, at < apart));
   return [...bySeed].flatMap(([seed, own]) => {
     const found = own
       .flatMap((signs) => [...signs])
@@ -126,7 +127,7 @@ function betOn(
   let capital = BETS;
   let evidence = 1;
   for (const [at, pair] of pairs.entries()) {
-    const signs = [...signsOf(pair)];
+    const signs = [...signsOf(pair, at < apart)];
     const highest = maxOf([0, ...signs.map(([measure]) => leadOf(measure))]);
     const chosen = signs.filter(([measure]) => leadOf(measure) === highest);
     const toss = at < apart ? 0 : sumOf(chosen, ([, { sign }]) => sign / chosen.length);
@@ -146,11 +147,15 @@ function betOn(
  * The measures in which the two runs differ; 1: the new version is worse. A symptom has a measure
  * for each power of `STEP`, so that many small losses do not make up for a few large ones.
  */
-function signsOf([old, next]: Pair): Map<string, { symptom: string; sign: number }> {
+function signsOf(
+  [old, next]: Pair,
+  isApart = false,
+): Map<string, { symptom: string; sign: number }> {
   const signs = new Map<string, { symptom: string; sign: number }>();
   for (const symptom of new Set([...old.amounts.keys(), ...next.amounts.keys()])) {
     const [before, after] = [old.amounts.get(symptom) ?? 0, next.amounts.get(symptom) ?? 0];
     const sign = Number(after >= LARGER * before) - Number(before >= LARGER * after);
+    if (isApart && sign < 0) continue;
     for (let least = 1; sign !== 0 && least <= Math.max(before, after); least *= STEP)
       signs.set(`${least} ${symptom}`, { symptom, sign });
     // Nor do smaller amounts make up for more failures.

@@ -56,6 +56,23 @@ const REMARKS = new Map([
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
 ]);
+/** Checks that the course of a run can prevent. */
+export const SKIPPABLE = {
+  content: 'the content',
+  afterStall: 'the checks after the stall',
+  writes: 'writes during the faults',
+  contentWithinLimits: 'the content within the limits',
+} as const;
+const CHECKS: readonly string[] = Object.values(SKIPPABLE);
+/** What clients do with some streams, and no run does. */
+const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> = {
+  'direct reads': ({ name }) => name.startsWith('KV_'),
+  watchers: ({ name }) => name.startsWith('KV_'),
+  'direct publishes': (config) => hasSources(config) && isSet(config['subjects']),
+  'reads and writes of objects': ({ name }) => name.startsWith('OBJ_'),
+  schedules: (config) => config['allow_msg_schedules'] === true,
+  'republished messages': (config) => config['republish'] !== undefined,
+};
 /** The last text of every pass. That section has what no run tests. */
 const ALL_ELSE = 'all in docs/streams.md#what-is-not-tested';
 
@@ -87,7 +104,7 @@ export function untestedOf(
       ...FAULTS.filter((fault) => !met.has(fault)),
       isAlone && SINGLE_REPLICA,
       ...(noted.get(name) ?? []),
-      (result?.servers.length ?? 0) === 0 && 'the content',
+      (result?.servers.length ?? 0) === 0 && SKIPPABLE.content,
       (isQueue(config) || result?.matched === 0) &&
         replicasOf(config) > 1 &&
         'the content of the followers',
@@ -116,10 +133,30 @@ export function untestedOf(
 export function untestedByAll(runs: Iterable<Untested>): Untested {
   const common = new Map<string, readonly string[]>();
   for (const run of runs) {
-    for (const [stream, topics] of run)
-      common.set(stream, common.get(stream)?.filter((each) => topics.includes(each)) ?? topics);
+    for (const [stream, topics] of run) {
+      const open = (common.get(stream) ?? topics).filter(
+        (each) => topics.includes(each) || isNeverTested(each),
+      );
+      common.set(stream, [...new Set([...open, ...topics.filter(isNeverTested)])]);
+    }
   }
   return common;
+}
+
+/** A run that does not name such a topic has a stream without it. */
+function isNeverTested(topic: string): boolean {
+  return topic.startsWith(CONSUMER_KEY) || topic in NEVER_TESTED;
+}
+
+/** The checks that these runs have all left out, and that other runs have made. */
+export function skippedTexts(some: Untested, all: Untested): string[] {
+  const skipped = [...some].map(([stream, topics]): [string, string[]] => [
+    stream,
+    topics.filter((topic) => CHECKS.includes(topic) && all.get(stream)?.includes(topic) !== true),
+  ]);
+  return groupsOf(new Map(skipped)).map(
+    ({ topics, streams }) => `${topicsText(topics)} of ${namesText(streams)}`,
+  );
 }
 
 /** What `some` runs did not test, apart from the faults that the rest of `all` had. */
@@ -137,20 +174,11 @@ export function withFaultsOf(some: Untested, all: Untested): Untested {
  * streams come first, and name none.
  */
 export function untestedTexts(untested: Untested): string[] {
-  const streamsOf = new Map<string, string[]>();
-  for (const [stream, topics] of untested) {
-    for (const topic of topics) getOrInsert(streamsOf, topic, () => []).push(stream);
-  }
-  const leftOut = streamsOf.get(LEFT_OUT) ?? [];
-  streamsOf.delete(LEFT_OUT);
-  const groups = new Map<string, { topics: string[]; streams: string[] }>();
-  for (const [topic, streams] of streamsOf) {
-    const key = `${kindOf(topic)} ${streams.join()}`;
-    getOrInsert(groups, key, () => ({ topics: [], streams })).topics.push(topic);
-  }
+  const groups = groupsOf(untested);
+  const leftOut = groups.find(({ topics }) => topics.includes(LEFT_OUT))?.streams ?? [];
   const ofAll: string[] = [];
   const ofSome: string[] = [];
-  for (const { topics, streams } of groups.values()) {
+  for (const { topics, streams } of groups.filter((each) => each.streams !== leftOut)) {
     const remark = REMARKS.get(topics[0]!) ?? '';
     if (streams.length + leftOut.length === untested.size)
       ofAll.push(`${faultsHad(topics) ?? topicsText(topics)}${remark}`);
@@ -158,6 +186,19 @@ export function untestedTexts(untested: Untested): string[] {
   }
   const absent = leftOut.length === 0 ? [] : [`${leftOut.join(', ')} (${LEFT_OUT})`];
   return [...absent, ...ofAll, ...ofSome, ALL_ELSE];
+}
+
+function groupsOf(untested: Untested): { topics: string[]; streams: string[] }[] {
+  const streamsOf = new Map<string, string[]>();
+  for (const [stream, topics] of untested) {
+    for (const topic of topics) getOrInsert(streamsOf, topic, () => []).push(stream);
+  }
+  const groups = new Map<string, { topics: string[]; streams: string[] }>();
+  for (const [topic, streams] of streamsOf) {
+    const key = `${kindOf(topic)} ${streams.join()}`;
+    getOrInsert(groups, key, () => ({ topics: [], streams })).topics.push(topic);
+  }
+  return [...groups.values()];
 }
 
 /** Only topics of one kind share a text. */
@@ -195,7 +236,6 @@ function topicsOf({ action, streams }: StreamFaultPlan, config: StreamConfig): s
 /** What clients do with such a stream, and lockstep does not. */
 function featuresOf(stream: StreamPlan): (string | false)[] {
   const { config, load, consumers, described, workloads, unused } = stream;
-  const { name } = config;
   const unread = described.consumers - consumers.filter(({ isNamedOnly }) => !isNamedOnly).length;
   const allowed = Object.values(WORKLOADS).filter(({ needs }) =>
     Object.keys(needs).some((key) => config[key] === true),
@@ -210,12 +250,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       `${described.retention} retention`,
     ...[...left].map(({ topic }) => topic),
     load?.sizes.every((size) => size < HEADER_FROM_SIZE) === true && 'headers',
-    name.startsWith('KV_') && 'direct reads',
-    name.startsWith('KV_') && 'watchers',
-    hasSources(config) && isSet(config['subjects']) && 'direct publishes',
-    name.startsWith('OBJ_') && 'reads and writes of objects',
-    config['allow_msg_schedules'] === true && 'schedules',
-    config['republish'] !== undefined && 'republished messages',
+    ...Object.entries(NEVER_TESTED).map(([topic, isUsedBy]) => isUsedBy(config) && topic),
   ];
 }
 

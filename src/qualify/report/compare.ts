@@ -7,7 +7,13 @@ import { untestedLines } from '../../report/untested.js';
 import type { Cell } from '../cells.js';
 import { assessRow, outcomeOf, pairsOf, type Row, type RowResult } from '../compare.js';
 import { LARGER } from '../significance.js';
-import { untestedByAll, untestedTexts, withFaultsOf, type Untested } from '../untested.js';
+import {
+  skippedTexts,
+  untestedByAll,
+  untestedTexts,
+  withFaultsOf,
+  type Untested,
+} from '../untested.js';
 
 export interface CellSummary extends Pick<Cell, 'report'> {
   readonly held: number;
@@ -91,7 +97,11 @@ export function comparisonOf(
     untestedByAll(own.flatMap(({ cells }) => cells[1].runs.map((run) => run.untested)));
   // The old version does a part of the work in an upgrade, so that counts only as a fault.
   const onNew = untestedIn(rows.filter(({ way }) => way === undefined));
-  const notTested = untestedTexts(withFaultsOf(onNew, untestedIn(rows)));
+  const untested = withFaultsOf(onNew, untestedIn(rows));
+  const skipped = rows.flatMap((row) =>
+    skippedTexts(untestedIn([row]), untested).map((text) => `${text} in ${row.name}`),
+  );
+  const notTested = [...skipped, ...untestedTexts(untested)];
   return { schema: 1, result, ...about, rows: summaries, notTested };
 }
 

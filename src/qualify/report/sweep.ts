@@ -15,6 +15,7 @@ import { untestedTexts } from '../untested.js';
 import type { RunTextOptions } from './run.js';
 
 const GAPS_SHOWN = 3;
+const CUT_SHORT = 'a signal or the time limit ended it before all its seeds had run';
 
 export interface GroupSummary extends Finding {
   /** The title of the known bug of this version that it looks like; null: there is none. */
@@ -98,7 +99,10 @@ export function renderStreamsSweep(
     ]),
     ...section('streams', [`${grouped(heldStreams)} of ${grouped(streams)} passed`]),
     ...section('config', changeLines(summary.config)),
-    ...section('undecided', [...gaps.slice(0, GAPS_SHOWN), ...more]),
+    ...section(
+      'undecided',
+      isCutShort(summary) ? [CUT_SHORT] : [...gaps.slice(0, GAPS_SHOWN), ...more],
+    ),
     ...section('report', report === null ? [] : [report]),
   ];
   const indented = (lines: readonly string[]) => lines.map((line) => `  ${printable(line)}`);
@@ -126,9 +130,12 @@ export function streamsSweepJunit(summary: StreamsSweepSummary): string {
         gap === null ? null : { kind: junitKindOf(verdict), type: verdict, message: gap },
       ),
     );
-  const isCutShort = summary.verdict === 'inconclusive' && seeds.every(({ gap }) => gap === null);
-  const cut = { kind: 'error', type: 'inconclusive', message: 'ended by a signal' } as const;
-  const cases = [...failures, ...others, ...(isCutShort ? [junitCase('the sweep', cut)] : [])];
+  const cut = { kind: 'error', type: 'inconclusive', message: CUT_SHORT } as const;
+  const cases = [
+    ...failures,
+    ...others,
+    ...(isCutShort(summary) ? [junitCase('the sweep', cut)] : []),
+  ];
   const name = `lockstep sweep: ${serverText(summary)}`;
   return renderJunit({
     name,
@@ -136,6 +143,10 @@ export function streamsSweepJunit(summary: StreamsSweepSummary): string {
     seconds: elapsedMs / 1_000,
     output: untestedLines(summary.notTested),
   });
+}
+
+function isCutShort({ verdict, seeds }: StreamsSweepSummary): boolean {
+  return verdict === 'inconclusive' && seeds.every(({ gap }) => gap === null);
 }
 
 export function seenText({ stream, seeds, streams }: GroupSummary, clusters: number): string {

@@ -215,6 +215,12 @@ it.each<[string, Version, Version, string]>([
   ['the same beside a known bug', loses(100), onlyOnce('late', { lost: 1 }), 'undecided'],
   ['only undecided runs of the old version', () => 'late', healthy, 'undecided'],
   ['a loss where the old version decided nothing', () => 'late', loses(100), 'undecided'],
+  [
+    'the same with one seed, beside a bug of the old version with another',
+    (_, seed) => (seed === 2 ? 'late' : { lost: seed }),
+    (_, seed) => (seed === 2 ? { lost: 5_000 } : {}),
+    'undecided',
+  ],
 ])('%s', async (_, old, next, result) => {
   expect((await simulate({ old, next })).rows).toMatchObject([{ result }]);
 });
@@ -298,6 +304,14 @@ describe('a bug of the old version does not hide', () => {
     expect(assess([...pairs, healed, healed], rules).result).toBe('fails on both');
   });
 
+  it('a regression, because the old version failed in runs that were apart in time', () => {
+    const [better, worse] = [true, false].map((is): Pair => [outcome(1, is), outcome(1, !is)]);
+    const level = Array<Pair>(7).fill([outcome(1, false), outcome(1, false)]);
+    const pairs = [better!, better!, worse!, ...level];
+    expect(assess(pairs, rules).result).toBe('fails on both');
+    expect(assess(pairs, { ...rules, apart: 2 }).result).toBe('undecided');
+  });
+
   it('a regression whose seed cannot be repeated', () => {
     const pairOf = (seed: number): Pair => [outcome(seed, seed < 5), outcome(seed, seed >= 5)];
     const pairs = Array.from({ length: 10 }, (_, seed) => pairOf(seed));
@@ -324,6 +338,27 @@ describe('the upgrade and the rollback', () => {
     const comparison = await simulate({ old, next: old, mixed });
     expect(comparison.rows.slice(1)).toMatchObject([{ result }, { result }]);
     expect(runsOf(comparison).slice(1)).toEqual([runs, runs]);
+  });
+
+  it('are left out if no stream can survive a restart', () => {
+    const streams = [{ config: { name: 'A', storage: 'memory' } }];
+    const plan = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false);
+    const scenario = { name: 'a', planOf: () => plan, runsBoth: true, isUpgraded: true };
+    expect(rowsOf([scenario], { binary: '1', upgradeTo: '2' })).toHaveLength(1);
+  });
+
+  it('name the checks that only they left out', () => {
+    const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
+    const rows = rowsOf([scenario], { binary: '1', upgradeTo: '2' });
+    for (const { way, cells } of rows) {
+      const untested = new Map([['A', way === 'upgrade' ? ['the checks after the stall'] : []]]);
+      for (const cell of cells) cell.runs.push({ ...runOf({}, 1), untested });
+    }
+    const about = { old: '1', new: '2', config: null, runs: 1, maxRuns: 1, seed: 1, elapsedMs: 0 };
+    expect(comparisonOf(rows, about).notTested).toEqual([
+      'the checks after the stall of A in a: upgrade',
+      'all in docs/streams.md#what-is-not-tested',
+    ]);
   });
 
   it('take one server after the other', () => {
