@@ -32,6 +32,8 @@ export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'
   readonly subjectOf: (message: Published) => string | null;
   /** The delete markers that were read, by sequence. */
   readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
+  /** Whether no crash can have taken back an unanswered message that was read. Unset: one can. */
+  readonly hasToStay?: (message: Published) => boolean;
   /** For a mirror: the check of its origin. */
   readonly origin: Checked | null;
 }
@@ -243,7 +245,7 @@ function placeStrays(
 
 /** Reports the wrong messages that a replica held, and that are gone or replaced since. */
 function reportStrays(
-  { watched, published, origin }: Expectation,
+  { watched, published, origin, hasToStay }: Expectation,
   copies: readonly Copy[],
   found: Checked['found'],
   report: Report,
@@ -258,7 +260,10 @@ function reportStrays(
     if (copies.some(({ held }) => held.get(seq) === message)) continue;
     // A crash may drop an unanswered message, and give its sequence to another.
     const isTaken = acknowledged.has(seq) || copies.some(({ held }) => held.has(seq));
-    if (message.seq === null && isTaken) continue;
+    if (message.seq === null && isTaken) {
+      if (hasToStay?.(message) === true) report('diverged', EARLIER, seq);
+      continue;
+    }
     const own = message.seq ?? getOrInsert(places, message, () => seq);
     const symptom = origin === null ? 'duplicated' : 'shifted';
     if (own !== seq) report(symptom, EARLIER, seq, `message ${grouped(own)} as ${grouped(seq)}`);

@@ -58,6 +58,11 @@ export class Disturbances {
     if (upset !== undefined) upset.untilMs = atMs;
   }
 
+  /** Ends the faults that have no end of their own, such as a kill without a restart. */
+  releaseAll(atMs: number): void {
+    for (const [id, { untilMs }] of this.#upsets) if (untilMs === Infinity) this.release(id, atMs);
+  }
+
   exit(server: string, fromMs: number): void {
     this.#exits.push({ server, fromMs, untilMs: Infinity });
   }

@@ -4,7 +4,7 @@ import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { isInMemory, limitOf, refusingLimits } from './config.js';
 import type { Published } from './ledger.js';
-import { EXPIRY_GRACE_MS, RECORD_BYTES, type LimitPeriod } from './limits.js';
+import { appliedFromMs, EXPIRY_GRACE_MS, RECORD_BYTES, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import type { ReportedCopy } from './misreports.js';
 import type { Sighting, Sightings } from './sightings.js';
@@ -159,6 +159,6 @@ function configsAt(
   periods: readonly LimitPeriod[],
 ): Json[] {
   return periods
-    .filter(({ fromMs, untilMs }) => fromMs <= acknowledgedMs && sentMs <= untilMs)
+    .filter((each) => sentMs <= each.untilMs && appliedFromMs(each, sentMs) <= acknowledgedMs)
     .map(({ facts }) => facts.config);
 }

@@ -127,7 +127,9 @@ export class FaultSchedule {
       }),
     );
     await until(() => this.#injector.isIdle, signal);
-    if (!signal.aborted) await this.#injector.healAll();
+    if (signal.aborted) return;
+    await this.#injector.healAll();
+    this.#options.disturbances.releaseAll(Date.now());
   }
 
   readonly #now = (): number => performance.now() - this.#startedMs;

@@ -25,9 +25,9 @@ export async function judgeStreams(
       return judgeFamily(origin, mirrors, options);
     });
   const judgements = (await Promise.all(families)).flat();
-  const aggregates = streams
-    .filter(({ config }) => hasSources(config))
-    .map(async (stream) => {
+  const aggregates = streams.filter(({ config }) => hasSources(config));
+  const judged = await Promise.all(
+    aggregates.map(async (stream) => {
       const judge = new StreamJudge(stream, options);
       const failed = judgements.find(
         ({ result, isSound }) =>
@@ -35,9 +35,14 @@ export async function judgeStreams(
       );
       if (failed !== undefined) return judge.unjudged(failed.result.name);
       await judge.lift(1);
-      return await atRest(stream, await judge.judge(await judge.examine(null)), options);
-    });
-  const results = [...judgements, ...(await Promise.all(aggregates))].map(
+      return await judge.judge(await judge.examine(null));
+    }),
+  );
+  // While one of them waits, it publishes to sources that it may share with another.
+  const rested = await Promise.all(
+    aggregates.map((each, at) => atRest(each, judged[at]!, options)),
+  );
+  const results = [...judgements, ...rested].map(
     async (each) => (goesOn(each) ? withObstacles(each, await each.lastLook()) : each).result,
   );
   return await Promise.all(results);

@@ -124,7 +124,7 @@ export function removalsOf(
   for (const [nth, period] of periods.entries()) {
     const { facts } = period;
     const note = (way: keyof Removal, at: number, dueMs: number): void => {
-      removals[at]![way] = Math.min(removals[at]![way], appliedMs(period, dueMs));
+      removals[at]![way] = Math.min(removals[at]![way], appliedFromMs(period, dueMs));
     };
     if (facts.maxAgeMs > 0) {
       // With markers the leader proposes each removal, and one that a fault drops comes later.
@@ -153,10 +153,18 @@ export function removalsOf(
 }
 
 /** The earliest time from `dueMs` on at which a server can have applied its limits. Infinite: there is none. */
-function appliedMs({ fromMs, untilMs, lapses = [] }: LimitPeriod, dueMs: number): number {
-  if (dueMs > untilMs) return Infinity;
-  const lapse = lapses.find((each) => each.fromMs < dueMs && dueMs < each.untilMs);
-  return lapse?.untilMs ?? Math.max(dueMs, fromMs);
+export function appliedFromMs(period: LimitPeriod, dueMs: number): number {
+  if (dueMs > period.untilMs) return Infinity;
+  return lapseAt(period, dueMs)?.untilMs ?? Math.max(dueMs, period.fromMs);
+}
+
+/** The latest time up to `atMs` at which a server can have applied its limits. */
+export function appliedUntilMs(period: LimitPeriod, atMs: number): number {
+  return lapseAt(period, atMs)?.fromMs ?? Math.min(atMs, period.untilMs);
+}
+
+function lapseAt({ lapses = [] }: LimitPeriod, atMs: number): Span | undefined {
+  return lapses.find(({ fromMs, untilMs }) => fromMs < atMs && atMs < untilMs);
 }
 
 /** The positions of a message and of the first one that can push it out. */

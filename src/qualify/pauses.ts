@@ -43,11 +43,12 @@ interface Due extends Attempt {
 }
 
 export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
-  const stalled = (duties: readonly Duty[]): Obstacle[] =>
+  /** @param outlastsLoad  false: what is due at the end of the load may have to wait until limits are lifted */
+  const stalled = (duties: readonly Duty[], outlastsLoad = stream.origin === null): Obstacle[] =>
     duties.flatMap(({ attempts, text, ...rest }) => {
       const ms = maxOf([
         ...rules.calms.map((calm) => longestRowMs(attempts, calm, rules)),
-        stream.origin === null ? lastRowMs(attempts, rules) : 0,
+        outlastsLoad ? lastRowMs(attempts, rules) : 0,
       ]);
       const amount = Math.round(ms / 1_000);
       const found = { ...rest, amount, text: `for ${duration(ms)} without a fault ${text}` };
@@ -59,22 +60,25 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const fitting = inputs.flatMap((each) => new Room(each).fitting).filter(isSelected);
   const stored = fitting.filter(({ seq }) => seq !== null);
   const own = new Room(stream);
+  const updates = stalled(updatesOf(stream), false);
   if (stream.origin === null) {
     // Its parts stall together with its load, so they share one reason.
     const all = stalled(loadOf(stream, fitting, own.rightlyRefused));
     const load = all.slice(0, 1).map((first) => ({ ...first, ...partsOf(all) }));
     const workloads = stalled(workloadsOf(stream, own));
-    return [...load, ...workloads, ...stalled(consumersOf(stream, stored, rules))];
+    return [...load, ...workloads, ...stalled(consumersOf(stream, stored, rules)), ...updates];
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
   const blockedMs = Math.min(own.fullFromMs, own.tooLargeFromMs(selected));
   const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
   const isKept = !inputs.some(({ mayLackMessages }) => mayLackMessages);
   const attempts = owed(due, [...advancesIn(stream), blockedMs], () => isKept);
-  const stuck = stalled([
-    { symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts },
-  ]);
-  return stuck.length > 0 ? stuck : stalled(consumersOf(stream, due, rules, [blockedMs]));
+  const stuck = stalled(
+    [{ symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts }],
+    isKept && blockedMs === Infinity,
+  );
+  const consumers = stuck.length > 0 ? [] : stalled(consumersOf(stream, due, rules, [blockedMs]));
+  return [...stuck, ...consumers, ...updates];
 }
 
 /** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */
@@ -115,15 +119,22 @@ function workloadsOf({ workloads, steps }: TestedStream, room: Room): Duty[] {
   const { fitsWorkloads, fullFromMs } = room;
   const isAnswered = ({ atMs, failure = '' }: Attempt): boolean =>
     atMs >= fullFromMs && (FULL_REFUSAL.test(failure) || failure === NOTHING_TO_REMOVE);
-  return [...workloads]
-    .filter(([name]) => fitsWorkloads || name === 'lifecycle')
-    .map(([name, client]) => {
-      const attempts = (steps.get(client) ?? []).map((each) =>
-        isAnswered(each) ? { ...each, hasFailed: false } : each,
-      );
-      const parts = [`pauses of ${name}`];
-      return { symptom: 'unavailable', parts, text: `${name} failed`, attempts };
+  return [...workloads].map(([name, client]) => {
+    const attempts = (steps.get(client) ?? []).map((each) => {
+      const isTooLarge = name !== 'lifecycle' && !fitsWorkloads(each.atMs);
+      return isTooLarge || isAnswered(each) ? { ...each, hasFailed: false } : each;
     });
+    const parts = [`pauses of ${name}`];
+    return { symptom: 'unavailable', parts, text: `${name} failed`, attempts };
+  });
+}
+
+/** A restart can give a replica the update that it has ignored. */
+function updatesOf({ revisions }: TestedStream): Duty[] {
+  return [...revisions.lags].map(([server, attempts]) => {
+    const text = `its copy on ${server} lacked a confirmed update`;
+    return { symptom: 'outdated', parts: ['pauses'], text, attempts };
+  });
 }
 
 /** @param endsMs  from then on no message is due that was sent before */

@@ -249,9 +249,12 @@ export class Publisher {
     this.refused.push({ message, response, isOriginal });
   }
 
+  /** Whether an earlier message with its id may be stored. */
   #repeatsId({ id, headers }: Published): boolean {
     const isSame = (other: Published): boolean =>
-      other.id < id && other.headers?.[MESSAGE_ID] === headers?.[MESSAGE_ID];
+      other.id < id &&
+      other.isRejected !== true &&
+      other.headers?.[MESSAGE_ID] === headers?.[MESSAGE_ID];
     return this.#ledger.messages.some(isSame);
   }
 

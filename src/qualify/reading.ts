@@ -60,7 +60,9 @@ export function seenIn(
     message.seq ?? found.get(message) ?? earlier.get(message) ?? null;
   const isAcknowledged = (seq: number): boolean => ledger.acknowledged.has(seq);
   const passedMs = (seqs: readonly number[]): number[] => {
-    const all = Array.from(watch.sightings.values(), (own) => goneAt(seqs, own));
+    const all = Array.from(watch.sightings.values(), (own) =>
+      goneAt(seqs, own).map((atMs) => Math.min(atMs, own.at(-1)?.left?.atMs ?? Infinity)),
+    );
     return seqs.map((_, at) => (all.length === 0 ? Infinity : maxOf(all.map((own) => own[at]!))));
   };
   return {

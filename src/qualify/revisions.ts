@@ -1,12 +1,13 @@
 /** The configurations that were sent for one stream, when each can have been in force, and how its copies differ from them. */
 import { isDeepStrictEqual } from 'node:util';
-import { minOf } from '../base/collections.js';
+import { getOrInsert, minOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
 import { changedKeys, factsOfConfig, forServer, isSet, replicasOf } from './config.js';
 import type { StreamConfig } from './config.js';
 import type { Span } from './disturbances.js';
 import type { LimitPeriod } from './limits.js';
+import type { Attempt } from './workloads/workload.js';
 
 type Monitor = Pick<ClusterMonitor, 'answersEverywhere' | 'copiesOf' | 'restWasDownMs'>;
 
@@ -29,6 +30,8 @@ interface Revision {
 }
 
 export class Revisions {
+  /** By server: the polls at which its copy lacked the latest update, and the first one after each row of those. */
+  readonly lags = new Map<string, Attempt[]>();
   readonly #all: Revision[] = [];
   readonly #name: string;
   readonly #origin: Revisions | null;
@@ -136,6 +139,7 @@ export class Revisions {
   /** Call it after each poll. */
   observe(monitor: Monitor): void {
     this.#noteReverted(monitor);
+    this.#noteLags(monitor);
     this.#endOldLimits(monitor);
   }
 
@@ -167,6 +171,22 @@ export class Revisions {
       else if (downMs === null) revision.lapse = null;
       else if (revision.lapse !== null) revision.lapse.untilMs = downMs;
       else revision.lapses.push((revision.lapse = { fromMs: Date.now(), untilMs: 0 }));
+    }
+  }
+
+  #noteLags(monitor: Monitor): void {
+    const copies = monitor.copiesOf(this.#name);
+    // A server that has left the group keeps its copy until a timer removes it.
+    const isSized = copies.size <= minOf(this.possible.map(replicasOf));
+    for (const server of new Set([...copies.keys(), ...this.lags.keys()])) {
+      const { config } = copies.get(server) ?? {};
+      const hasFailed =
+        isSized &&
+        config !== undefined &&
+        this.outdatedKeys({ config }).length > 0 &&
+        this.#neverSent(config).length === 0;
+      if (hasFailed || this.lags.get(server)?.at(-1)!.hasFailed === true)
+        getOrInsert(this.lags, server, () => []).push({ atMs: Date.now(), hasFailed });
     }
   }
 

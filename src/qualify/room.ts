@@ -8,7 +8,7 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { discardsOld } from '../verify/retention.js';
 import { factsOfConfig, FULL_REFUSAL, limitOf, mayRefuse, type Usage } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
-import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX } from './limits.js';
+import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
 import type { Draft } from './publisher.js';
 import { countBelow } from './sightings.js';
 import type { TestedStream } from './stream.js';
@@ -20,6 +20,13 @@ const STEP_MESSAGES_MAX = 200;
 
 function sizeMaxOf(config: Json): number {
   return Math.min(limitOf(config, 'max_bytes') - RECORD_BYTES_MAX, limitOf(config, 'max_msg_size'));
+}
+
+function fits(periods: readonly LimitPeriod[], size: number, atMs: number): boolean {
+  return periods.every(
+    ({ facts, fromMs, untilMs }) =>
+      atMs < fromMs || atMs > untilMs || size <= sizeMaxOf(facts.config),
+  );
 }
 
 export class Room {
@@ -43,15 +50,15 @@ export class Room {
     const { name, publisher } = this.#stream;
     const { sizeMax } = this;
     const fitting: Draft[] = [];
-    const fits = async (draft: Draft): Promise<boolean> =>
+    const hasRoom = async (draft: Draft): Promise<boolean> =>
       this.takes(draft, await admin.stateWith(name, this.#storedAs(draft)), fitting);
     for (const { subject, size } of drafts.filter((each) => each.size <= sizeMax)) {
       const [own, fresh] = [
         { subject, size },
         { subject: publisher.nextSubject(true), size },
       ];
-      if (await fits(own)) fitting.push(own);
-      else if (await fits(fresh)) fitting.push(fresh);
+      if (await hasRoom(own)) fitting.push(own);
+      else if (await hasRoom(fresh)) fitting.push(fresh);
     }
     return fitting;
   }
@@ -78,7 +85,7 @@ export class Room {
     const drafts = Array.from({ length: STEP_MESSAGES_MAX }, () => ({ size: WORKLOAD_SIZE_MAX }));
     const { messages, bytes } = this.#usageWith(drafts, state);
     const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
-    return this.fitsWorkloads && this.#allows(usage);
+    return this.sizeMax >= WORKLOAD_SIZE_MAX && this.#allows(usage);
   }
 
   /** Whether a new message can take the place of an old one. */
@@ -94,9 +101,9 @@ export class Room {
   get tookAll(): boolean {
     this.#countNew();
     const ofMessage = this.#largest + RECORD_BYTES.file;
-    const fits = (config: Json): boolean =>
+    const takesLargest = (config: Json): boolean =>
       ['max_msg_size', 'max_bytes'].every((key) => ofMessage <= limitOf(config, key));
-    return !this.mayBeFull && this.#configs.every(fits);
+    return !this.mayBeFull && this.#stream.revisions.configs.every(takesLargest);
   }
 
   /** Whether it can have been full at any time. */
@@ -165,20 +172,15 @@ export class Room {
     );
   }
 
-  /** The largest payload with headers that each of its configurations is sure to take and to keep. */
+  /** The largest payload with headers that it is now sure to take and to keep. */
   get sizeMax(): number {
-    return minOf(this.#configs.map(sizeMaxOf));
+    return minOf(this.#stream.revisions.possible.map(sizeMaxOf));
   }
 
   /** The messages that fitted the limits which it can have had when they were sent. */
   get fitting(): Published[] {
     const periods = this.#stream.periods(Infinity);
-    return this.#stream.ledger.messages.filter(({ size, sentMs }) =>
-      periods.every(
-        ({ facts, fromMs, untilMs }) =>
-          sentMs < fromMs || sentMs > untilMs || size <= sizeMaxOf(facts.config),
-      ),
-    );
+    return this.#stream.ledger.messages.filter(({ size, sentMs }) => fits(periods, size, sentMs));
   }
 
   /** From when on a copy can have met a message that is too large for it. Infinite: it cannot. */
@@ -195,9 +197,10 @@ export class Room {
     );
   }
 
-  /** Whether no message of a workload is too large for it. */
-  get fitsWorkloads(): boolean {
-    return this.sizeMax >= WORKLOAD_SIZE_MAX;
+  /** Tells whether no message of a workload was too large for it at some time. */
+  get fitsWorkloads(): (atMs: number) => boolean {
+    const periods = this.#stream.periods(Infinity);
+    return (atMs) => fits(periods, WORKLOAD_SIZE_MAX, atMs);
   }
 
   #storedAs(draft: Draft): string {
@@ -229,10 +232,6 @@ export class Room {
     const sizes = this.#sizes.sort((one, other) => other - one).slice(0, count);
     const bytes = sumOf(sizes, (size) => Math.max(size, least));
     return bytes + (count - sizes.length) * this.#largest + count * RECORD_BYTES.file;
-  }
-
-  get #configs(): Json[] {
-    return this.#stream.periods(0).map(({ facts }) => facts.config);
   }
 
   #countNew(): void {

@@ -7,9 +7,9 @@ import { LockstepError, toErrorData } from '../base/errors.js';
 import type { Json } from '../base/json.js';
 import { createPrng } from '../base/prng.js';
 import type { ServerSummary } from '../base/server-summary.js';
-import { duration } from '../base/text.js';
+import { duration, listed } from '../base/text.js';
 import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
-import { passes, refuseIfEnded, unlessAborted } from '../io/waits.js';
+import { passes, poll, refuseIfEnded, unlessAborted } from '../io/waits.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { versionOf } from '../nats/servers/binary.js';
 import { complaintOf } from '../nats/servers/monitor.js';
@@ -31,7 +31,7 @@ import { judgeStreams } from './judge.js';
 import { UNJUDGED, type StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
-import { untestedOf, untestedTexts, type Untested } from './untested.js';
+import { SKIPPABLE, untestedOf, untestedTexts, type Untested } from './untested.js';
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
@@ -285,12 +285,26 @@ class Runner {
     };
     const results = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
     this.streams = withCoverage(results, plan, this.faults);
+    if (results.every(({ doubts }) => doubts.length === 0)) await this.#untilAnswering(monitor);
     for (const server of servers) {
       const page = await server.monitor<{ readonly version: string }>('varz').catch(() => null);
       if (page !== null) this.endedOn[server.name] = page.version;
       const complaint = await complaintOf(server);
       if (complaint !== null) this.unhealthy[server.name] = complaint;
     }
+  }
+
+  /** The last checks rest on the servers' reports, so one that has stopped answering could hide anything. */
+  async #untilAnswering(monitor: ClusterMonitor): Promise<void> {
+    const withinMs = this.#plan.stallAtMostMs.others;
+    const look = async (): Promise<string[]> => {
+      refuseIfEnded(this.#signal);
+      await monitor.refresh();
+      return monitor.silent;
+    };
+    const silent = await poll({ withinMs, everyMs: POLL_MS }, look, ({ length }) => length === 0);
+    const text = `after the last check, ${listed(silent)} gave no report for ${duration(withinMs)}`;
+    if (silent.length > 0) this.reasons.push({ verdict: 'inconclusive', text });
   }
 
   async #create(
@@ -358,7 +372,7 @@ class Runner {
     Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
     const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
     for (const { publisher, untested } of firstMs < Infinity ? streams : [])
-      if ((publisher.loadStoredMs ?? 0) < firstMs) untested.push('writes during the faults');
+      if ((publisher.loadStoredMs ?? 0) < firstMs) untested.push(SKIPPABLE.writes);
   }
 
   readonly #noteWait = (stream: string, seen: string | null): void => {

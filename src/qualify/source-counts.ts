@@ -7,7 +7,7 @@ import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
 import { listOf, numberOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
 import type { Published } from './ledger.js';
-import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
+import { appliedUntilMs, CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
 import { countBelow, type Sighting } from './sightings.js';
 
 /** More than a store and the header that names the source add to a message, without the names. */
@@ -83,8 +83,9 @@ export class SourceCounts {
     const repeated = Math.max(0, stored - countBelow(this.#sentMs, seen.atMs + 1));
     const counts = this.#periods
       .filter(({ fromMs }) => fromMs <= seen.atMs)
-      .map(({ facts, untilMs }) => {
-        const atMs = Math.min(seen.atMs, untilMs) + CLOCK_SLACK_MS;
+      .map((period) => {
+        const { facts } = period;
+        const atMs = appliedUntilMs(period, seen.atMs) + CLOCK_SLACK_MS;
         const got = Math.min(
           hasPeers ? Infinity : stored,
           countBelow(this.#sentMs, atMs) + repeated,

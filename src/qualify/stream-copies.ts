@@ -154,7 +154,10 @@ export class StreamCopies {
     const { passedUntilMs, overMs } = this.#options.disturbances;
     const periods = stream.periods(Date.now());
     const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
-    return { published: ledger.messages, subjectOf, passedUntilMs, overMs, ...history };
+    // Where nothing removes messages, the last look needs no sequences for this.
+    const hasToStay = ({ sentMs }: Published): boolean =>
+      stream.origin === null && stream.mayLackMessages && !stream.mayForget(sentMs, Date.now());
+    return { published: ledger.messages, subjectOf, passedUntilMs, overMs, hasToStay, ...history };
   }
 
   #checkSources(copies: readonly Copy[]): Checked {

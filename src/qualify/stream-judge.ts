@@ -26,6 +26,7 @@ import {
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
+import { SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 /** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
@@ -100,6 +101,7 @@ export class StreamJudge {
     this.#inspected = await this.#recovery.inspectConsumers(seen?.held ?? new Map());
     if (!this.#isOpen) return;
     this.#earlier = findingsOf(reading);
+    if (reading.failures.length > 0) untested.push(SKIPPABLE.contentWithinLimits);
     // A full stream refuses the marker without which it cannot remove a message. Upstream: filestore.go, handleRemovalOrSdm.
     const mayBeStuck = this.stream.hasMarkers && new Room(this.stream).mayBeFull;
     if (seen !== null && !mayBeStuck)
@@ -181,7 +183,7 @@ export class StreamJudge {
       ...this.#pauses(checked),
     ]);
     const works = this.#isOpen && this.#recovery.replicas.servers !== null;
-    if (!works) this.stream.untested.push('the checks after the stall');
+    if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     // No further reading follows, and one symptom must not hide another.
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));
@@ -247,7 +249,7 @@ export class StreamJudge {
     ];
   }
 
-  /** A server that does not answer is a finding of the run, not of this stream. */
+  /** A server that does not answer leaves the run undecided, not this stream. */
   async #absences(): Promise<Obstacle[]> {
     const { monitor } = this.#options;
     const { name, consumers } = this.stream;
@@ -292,8 +294,8 @@ export class StreamJudge {
           : undecided(`${obstacle.text}, and a server does not answer at all`),
       ),
     ];
-    const found = [...reasons, ...this.#earlier].map(({ symptom }) => symptom);
-    const mayExplain = failures.length > 0 || found.some((each) => MOVE_SEQUENCES.includes(each));
+    const found = [...reasons, ...this.#earlier];
+    const mayExplain = failures.length > 0 || found.some(movesSequences);
     const doubts =
       found.length + failures.length === 0
         ? this.#doubtsOf(checked)
@@ -393,6 +395,13 @@ export class StreamJudge {
 
 function findingsOf({ checked, flaws }: Reading): Reason[] {
   return [...checked.differences, ...flaws].map(symptomOf);
+}
+
+/** What happens to a consumer, or to a stream that `lifecycle` has created, takes no sequence. */
+function movesSequences(reason: Reason): boolean {
+  const isOwn =
+    reason.symptom !== null && reason.consumer === null && reason.workload !== 'lifecycle';
+  return isOwn && MOVE_SEQUENCES.includes(reason.symptom);
 }
 
 function concernsContent(reason: Reason): boolean {

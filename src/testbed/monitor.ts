@@ -50,15 +50,19 @@ export class ClusterMonitor {
     return [...this.#views.keys()];
   }
 
+  get silent(): string[] {
+    return this.#servers.map(({ name }) => name).filter((name) => !this.#views.has(name));
+  }
+
   get answersEverywhere(): boolean {
     return this.#views.size === this.#servers.length;
   }
 
   /** When all servers that did not answer were last seen down or frozen; null: one of them may run. */
   get restWasDownMs(): number | null {
-    const rest = this.#servers.filter(({ name }) => !this.#views.has(name));
-    const timesMs = rest.flatMap(({ name }) => this.#downMs.get(name) ?? []);
-    return timesMs.length === rest.length ? minOf(timesMs) : null;
+    const { silent } = this;
+    const timesMs = silent.flatMap((name) => this.#downMs.get(name) ?? []);
+    return timesMs.length === silent.length ? minOf(timesMs) : null;
   }
 
   /** @param onPoll  called after each round */

@@ -102,6 +102,16 @@ describe('a stream without limits', () => {
     expect(symptomsOf(check(all, end, { watched }))).toEqual(['diverged']);
   });
 
+  it.each([
+    [true, ['diverged']],
+    [false, []],
+  ])('gives the sequence of a message that was read away, without a crash: %s', (is, symptoms) => {
+    const unanswered = { ...second, id: 4, seq: null };
+    const watched = { ...seen(), strays: new Map([[2, unanswered]]) };
+    const checked = check([...published, unanswered], [whole], { watched, hasToStay: () => is });
+    expect(symptomsOf(checked)).toEqual(symptoms);
+  });
+
   it.each<[string, Held, string]>([
     ['the oldest message', holding(published, [2, 3, 4]), 'lost'],
     ['one in the middle', holding(published, [1, 3, 4]), 'lost'],

@@ -67,6 +67,16 @@ it.each<[string, object[], Met[], string[]]>([
   expect(missesOf(...runOf(streams, faults))).toEqual(reasons);
 });
 
+it('an update that changed nothing is uncovered, also beside one that did', () => {
+  const updates = [5, 9].map((limit): Met => [{ update: { max_msgs: limit } }, 'A']);
+  const [plan, [first, second]] = runOf([A], updates);
+  const faults = [first!, { ...second!, changedNothing: true }];
+  expect(missesOf(plan, faults).map(({ text }) => text)).toEqual([
+    'update (faults[1]) changed nothing; give it other values, or remove it',
+  ]);
+  expect(missesOf({ ...plan, isGenerated: true }, faults)).toEqual([]);
+});
+
 it('a stream that the faults have missed is uncovered, unless it failed', () => {
   const run = runOf([A, B, { config: { name: 'C' } }], [[{ kill: 'r3' }, 'A']]);
   const results = Object.entries({ A: 'held', B: 'held', C: 'violated' }).map(
@@ -166,6 +176,13 @@ describe('not tested', () => {
     const streams = [{ config: { name: 'A', max_msgs: 9, discard: 'new' } }];
     expect(untested(streams, []).get('A')).toContain('the refusals');
     expect(untested(streams, [], 1).get('A')).not.toContain('the refusals');
+  });
+
+  it('by several runs includes what no run tests, and only one had', () => {
+    const republishing = { config: { name: 'A', republish: { src: '>', dest: 'out.>' } } };
+    const runs = [republishing, A].map((stream) => untested([stream], []));
+    for (const order of [runs, runs.toReversed()])
+      expect(untestedByAll(order).get('A')).toContain('republished messages');
   });
 
   it('by several runs is what none of them tested', () => {

@@ -17,6 +17,7 @@ type Part =
   | 'delivery'
   | 'redelivery'
   | 'confirmation'
+  | 'update'
   | 'mirror';
 
 interface Given {
@@ -24,6 +25,7 @@ interface Given {
   readonly pause?: readonly [number, number];
   readonly limits?: Json;
   readonly limitsFromMs?: number;
+  readonly limitsUntilMs?: number;
   /** From then on the server that has reported has no copy. */
   readonly leftMs?: number;
   /** Whether the load fails with a refusal, and not for lack of an answer. */
@@ -92,7 +94,7 @@ function symptomsOf(part: Part, given: Given): string[] {
     {
       facts: factsOfConfig({ name: 'S', ...own }),
       fromMs: own ? (given.limitsFromMs ?? 0) : 0,
-      untilMs: Infinity,
+      untilMs: own ? (given.limitsUntilMs ?? Infinity) : Infinity,
     },
   ];
   const refused = messages.flatMap((message) =>
@@ -107,6 +109,7 @@ function symptomsOf(part: Part, given: Given): string[] {
     origin: part === 'mirror' ? origin : null,
     origins: [origin],
     hasMarkers: false,
+    revisions: { lags: new Map([['n1', attempts('update')]]) },
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
     watch: {
       sightings: new Map([
@@ -231,6 +234,11 @@ it.each<[Part, Given, string[]]>([
   ['workload', { limits: FULL, response: 'store is closed' }, ['unavailable']],
   ['workload', { limits: { max_msg_size: 200 } }, []],
   ['workload', { limits: { max_msg_size: 200 }, workload: 'lifecycle' }, ['unavailable']],
+  ['workload', { limits: { max_msg_size: 200 }, limitsUntilMs: 1_000 }, ['unavailable']],
+  ['update', {}, ['outdated']],
+  ['update', { pause: [30, 90] }, []],
+  ['mirror', { pause: [85, 135], overMs: 110_000, idleFrom: 110 }, ['stuck']],
+  ['mirror', { pause: [85, 135], overMs: 110_000, idleFrom: 110, limits: FULL }, []],
   ['mirror', { pause: [0, 0], isMarked: true }, ['stuck']],
   ['mirror', { pause: [5, 55], idleFrom: 20 }, ['stuck']],
   ['workload', { limits: { discard: 'new', max_bytes: 1e8 } }, ['unavailable']],

@@ -1,12 +1,11 @@
-/** When the limits of a replaced configuration end. */
+/** When the limits of a replaced configuration end, and which copies lag behind an update. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
-import type { LimitPeriod } from '../../../src/qualify/limits.js';
 import { Revisions } from '../../../src/qualify/revisions.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
 
-const OLD = { name: 'S', max_msgs: 10 };
-const NEW = { name: 'S', max_msgs: 1_000 };
+const OLD = { name: 'S', max_msgs: 10, num_replicas: 3 };
+const NEW = { ...OLD, max_msgs: 1_000 };
 
 /** What one poll shows of n3. The other servers have the new limit. */
 type Third = Json | 'down' | 'silent';
@@ -15,7 +14,7 @@ beforeEach(() => void vi.useFakeTimers({ now: 0 }));
 afterEach(() => void vi.useRealTimers());
 
 /** One poll a second follows the update. */
-function oldLimitAfter(polls: readonly Third[]): LimitPeriod {
+function after(polls: readonly Third[]): Revisions {
   const revisions = new Revisions(OLD, null);
   revisions.confirm(OLD);
   revisions.send(NEW);
@@ -29,7 +28,7 @@ function oldLimitAfter(polls: readonly Third[]): LimitPeriod {
       copiesOf: () => new Map(configs.map((config, at) => [`n${at + 1}`, { config }])),
     } as unknown as ClusterMonitor);
   }
-  return revisions.periods(Infinity)[0]!;
+  return revisions;
 }
 
 it.each<[string, Third[], number, number[][]]>([
@@ -47,8 +46,14 @@ it.each<[string, Third[], number, number[][]]>([
     ],
   ],
 ])('%s', (_, polls, untilMs, lapses) => {
-  expect(oldLimitAfter(polls)).toMatchObject({
+  expect(after(polls).periods(Infinity)[0]).toMatchObject({
     untilMs,
     lapses: lapses.map(([fromMs, endMs]) => ({ fromMs, untilMs: endMs })),
   });
+});
+
+it('notes the polls at which a copy lacks the update, and the end of each row', () => {
+  const { lags } = after([OLD, OLD, 'down', 'down', OLD, NEW, NEW]);
+  const rows = [...lags].map(([server, own]) => [server, own.map(({ hasFailed }) => hasFailed)]);
+  expect(rows).toEqual([['n3', [true, true, false, true, false]]]);
 });
