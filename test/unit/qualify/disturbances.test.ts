@@ -25,3 +25,11 @@ it.each([
   const alone = [{ fromMs: 2 * SECOND, untilMs: 5 * SECOND }];
   expect(disturbances.exitsWhileAlone(3 * SECOND, 42 * SECOND, alone)).toHaveLength(count);
 });
+
+it('a kill without a restart is over once every server runs again', () => {
+  const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 90 * SECOND });
+  disturbances.upset('stepDown', SECOND, false);
+  disturbances.upset('kill', 2 * SECOND, true);
+  disturbances.releaseAll(3 * SECOND);
+  expect(disturbances.calms.map(({ fromMs }) => fromMs / SECOND)).toEqual([0, 1, 3]);
+});

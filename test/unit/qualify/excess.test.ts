@@ -205,3 +205,18 @@ it.each([
   const copy = { server: 'n1', held: new Map([[1, message]]), upTo: Infinity };
   expect(excessIn([copy], { ...rules, ...given })).toHaveLength(length);
 });
+
+it.each([
+  [15, 0],
+  [30, 1],
+])(
+  'a large message is stored by 20 ms, and its only excuse has lapsed until %i ms',
+  (untilMs, length) => {
+    const message = Object.assign(new Ledger(0).add('a', 500, 12), { seq: 1, acknowledgedMs: 20 });
+    const [before, after] = [{}, { max_msg_size: 100 }].map((config) => {
+      return { facts: factsOfConfig({ name: 'S', ...config }), fromMs: 0, untilMs: 50 };
+    });
+    const periods = [{ ...before!, lapses: [{ fromMs: 10, untilMs }] }, after!];
+    expect(oversized([message], periods)).toHaveLength(length);
+  },
+);

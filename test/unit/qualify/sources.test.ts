@@ -242,6 +242,19 @@ it('two limits do not remove the same message twice', () => {
   expect([goneWith(30), goneWith(20)]).toEqual([0, 10]);
 });
 
+it.each([
+  [40_000, 0],
+  [99_000, 50],
+])('an old limit has lapsed from 10 s to %i ms, and a copy still applies it', (untilMs, gone) => {
+  const selected = Array.from({ length: 80 }, (_, id): Published => {
+    return { id, subject: 'A.a', size: 16, sentMs: 1_000 * id, seq: id + 1 };
+  });
+  const facts = factsOfConfig({ name: 'ALL', max_msgs: 30 });
+  const period = { facts, fromMs: 0, untilMs: Infinity, lapses: [{ fromMs: 10_000, untilMs }] };
+  const own = [80_000, 81_000].map((atMs) => ({ first: 51, last: 80, messages: 30, atMs }));
+  expect(new SourceCounts(selected, [period], () => 'A.a').goneEarly(own, false)).toBe(gone);
+});
+
 it('a follower that catches up may begin where its leader does', () => {
   const selected = Array.from({ length: 90 }, (_, id): Published => {
     return { id, subject: 'A.a', size: 16, sentMs: id, seq: id + 1 };

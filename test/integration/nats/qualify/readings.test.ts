@@ -1,8 +1,10 @@
 /** No step after the faults may hide what a reading has shown, or keep a later one from showing more. */
 import { afterEach, expect, it, vi } from 'vitest';
+import { LockstepError } from '../../../../src/base/errors.js';
 import { numberOf, objectOf } from '../../../../src/base/json.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
+import { NatsServer } from '../../../../src/nats/servers/server.js';
 import type { Identify } from '../../../../src/qualify/ledger.js';
 import { Recovery } from '../../../../src/qualify/recovery.js';
 import { Replicas } from '../../../../src/qualify/replicas.js';
@@ -49,6 +51,30 @@ onServers('the readings of a stream', () => {
       SERIES: 'lost',
       MIRROR: 'lost',
     });
+  });
+
+  it('decide nothing if a server hangs after them', async () => {
+    const polls = vi.spyOn(NatsServer.prototype, 'monitor');
+    vi.spyOn(Replicas.prototype, 'expire').mockImplementation(() => {
+      polls.mockRejectedValue(new LockstepError('timeout', 'no response'));
+      return Promise.resolve(null);
+    });
+    const streams = [{ config: { name: 'IDLE' } }];
+    const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '5s' } });
+    expect(summary).toMatchObject({
+      verdict: 'inconclusive',
+      reasons: [{ text: 'after the last check, n1 gave no report for 5 s' }],
+    });
+  });
+
+  it('name the content that could not be read before a limit was lifted', async () => {
+    const early = vi.spyOn(StreamCopies.prototype, 'readEarly');
+    early.mockImplementation(async function (this: StreamCopies) {
+      return { ...(await this.read(null, true)), failures: ['n1 could not be read'] };
+    });
+    const streams = [{ config: { name: 'LIFTED', max_msg_size: 65_536 } }];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary.notTested.join()).toContain('the content within the limits');
   });
 
   it('end with the last checks, also after a symptom', async () => {

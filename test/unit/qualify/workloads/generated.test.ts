@@ -237,6 +237,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ],
   ['spends a sequence on a conflict', 'foreign', { workloads: ['compareAndSet'], pauseMs: 3_000 }],
   ['swallows what has no id', 'lost', { workloads: ['rollups'] }],
+  ['keeps the id of a refusal', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
   ['swallows a new id', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
   ['forgets its oldest id', 'duplicated', { workloads: ['messageIds'] }],
   [

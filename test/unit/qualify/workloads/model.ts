@@ -28,6 +28,7 @@ export class Model {
   isDamaged = false;
   /** False: the faults are over. */
   isLossy = true;
+  #refusals = 0;
   readonly connection = {
     request: (subject: string, payload: Uint8Array, { headers }: Pick<Message, 'headers'>) =>
       this.#ask(() => this.#take({ subject, payload, headers })).then((answer) => {
@@ -211,6 +212,8 @@ export class Model {
       return { seq: this.#last, duplicate: true };
     if (id === 'id-2' && !this.isDamaged && this.#has('swallows a new id'))
       return { seq: 0, duplicate: true };
+    if (id === 'id-2' && this.#refusals < 2 && this.#has('keeps the id of a refusal'))
+      return this.#refusals++ === 0 ? REFUSED : { seq: 0, duplicate: true };
     if (id !== '' && this.#has('names a later sequence')) return { seq: 999_999, duplicate: true };
     if (id !== '' && this.#last > 0 && this.#has('invents duplicates'))
       return { seq: this.#last, duplicate: true };
