@@ -174,6 +174,8 @@ function kindGoals(
   const needing = handlers.filter(({ first }) => first.own.length > 0);
   return needing.flatMap(({ source, first, typical }, place) => {
     const number = numberOf(first.step) ?? sentByTest;
+    // What another service passes on has no number, so its first one stands for the test's first.
+    const setUpAt = numberOf(first.step) ?? (place === 0 ? 1 : sentByTest);
     const isLater = place > 0 || number > 1;
     const holds = (from: number): Pick<Point, 'hold'> =>
       from > sentByTest || from < 2 ? {} : { hold: from };
@@ -186,7 +188,7 @@ function kindGoals(
       isLater && number < sentByTest && { at: 'idle', nth: first.nth, hold: number + 1 },
     ];
     const points = [
-      setsUp && number < sentByTest && idleBefore(number, service, baseline),
+      setsUp && setUpAt < sentByTest && idleBefore(setUpAt, service, baseline),
       ...ofKind.map((point) => point && { ...source, ...point }),
     ];
     // Another service would have to start during the outage.

@@ -3,7 +3,7 @@ import { maxOf, minOf } from '../../../base/collections.js';
 import type { Prng } from '../../../base/prng.js';
 import { HTTP, inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { KnownService } from './baseline.js';
-import { unevenBatches } from './batches.js';
+import { unevenBatches, type Batch } from './batches.js';
 import {
   absent,
   HIDDEN,
@@ -97,24 +97,33 @@ function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays)
 /**
  * The other points meet the batch that is done soonest after its last message, so these meet the other kind. It
  * may first wait for a timer, so they also come in as long a time before its end as the quicker one takes.
+ * With one ack for a batch, the other points meet the first batches, so both kinds get these.
  */
 function batchGoals(
   sites: readonly Site<TimedStep>[],
   service: KnownService,
   delays: Delays,
 ): Goal[] {
-  return unevenBatches(service.steps).flatMap(([full, smaller]) => {
-    const [quick, { last, heldMs }] =
-      full.heldMs < smaller.heldMs ? [full, smaller] : [smaller, full];
-    const point = { service: service.name, ...placeOf(last, sites), hold: 0 };
-    const waitMs = heldMs - quick.heldMs;
-    const atEnd = quick.heldMs >= QUICK_MS && waitMs > quick.heldMs ? delays(quick.heldMs) : [];
-    const of = `a ${quick === full ? 'smaller' : 'full'} batch of ${point.subject ?? point.stream ?? ''}`;
-    const all = [...delays(heldMs), ...atEnd.map((each) => each.map((ms) => waitMs + ms))];
+  const { name, steps } = service;
+  const isCumulative = steps.filter(({ handling }) => handling).length < inputsIn(steps).length;
+  const goalsIn = ({ last, heldMs }: Batch, size: string, all: number[][]): Goal[] => {
+    const point = { service: name, ...placeOf(last, sites), hold: 0 };
+    const of = `a ${size} batch of ${point.subject ?? point.stream ?? ''}`;
     return all.map((each) => ({
       points: each.map((ms) => ({ ...point, delay: delayText(ms) })),
       handler: { of, lengthMs: heldMs, isQuick: false },
     }));
+  };
+  return unevenBatches(steps).flatMap(([full, smaller]) => {
+    const [quick, slow] = full.heldMs < smaller.heldMs ? [full, smaller] : [smaller, full];
+    const sizeOf = (batch: Batch): string => (batch === full ? 'full' : 'smaller');
+    const waitMs = slow.heldMs - quick.heldMs;
+    const ofQuick = quick.heldMs >= QUICK_MS ? delays(quick.heldMs) : [];
+    const atEnd = waitMs > quick.heldMs ? ofQuick.map((each) => each.map((ms) => waitMs + ms)) : [];
+    return [
+      ...goalsIn(slow, sizeOf(slow), [...delays(slow.heldMs), ...atEnd]),
+      ...(isCumulative ? goalsIn(quick, sizeOf(quick), ofQuick) : []),
+    ];
   });
 }
 

@@ -122,9 +122,10 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
       const inHandlers = sumOf(lengths, (length) => length);
       if (own.length > 1 && inHandlers < own.length)
         return `each publish on ${siteText(where)}, because some belong to no acknowledged message`;
+      const isShared = new Set(own.map(({ service }) => service)).size > 1;
       // If handlers take turns, publishes come before each end.
       const mayOverlap =
-        (maxOf(lengths) > 1 && lengths.length < inputs.length) ||
+        (maxOf(lengths) > 1 && (lengths.length < inputs.length || isShared)) ||
         own.some((step) => (ends.get(step)?.length ?? 0) > 1);
       return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap
         ? `each publish of a handler on ${siteText(where)}, because they are many, vary or overlap`

@@ -1,6 +1,6 @@
 /** The points at which messages arrive while a service shuts down. */
 import { sourceKey } from '../proxy/in-hand.js';
-import { inputsIn } from '../proxy/traffic.js';
+import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { Goal, Point, PointFinder } from './goal.js';
 import { idleBefore } from './idle-points.js';
@@ -49,14 +49,17 @@ function amidSlowHandlers({ name, steps }: KnownService, baseline: Baseline): Go
   return [...groupBy(inputs, sourceKey)].flatMap(([source, own]) => {
     // If one ack covers several messages, work does not begin with each.
     if (!own.every((step) => workMs.has(deliveryKey(step)))) return [];
+    // What another service passes on has no number, so its first one stands for the test's first.
+    const numberAt = (step: TimedStep): number =>
+      numberOf(step) ?? (step === own[0] ? 1 : Infinity);
     const slow = own.filter(
-      (step) =>
-        workMs.get(deliveryKey(step))! >= SLOW_MS && (numberOf(step) ?? Infinity) + 1 < sentByTest,
+      (step) => workMs.get(deliveryKey(step))! >= SLOW_MS && numberAt(step) + 1 < sentByTest,
     );
-    const step = slow.find((each) => sourceOf.get(numberOf(each)! + 1) !== source) ?? slow[0];
+    const step =
+      slow.find((each) => (sourceOf.get(numberAt(each) + 1) ?? source) !== source) ?? slow[0];
     if (step === undefined) return [];
     const place = placeOf(step, sitesIn(inputs, streams));
-    const point = { service: name, ...place, at: 'work', hold: numberOf(step)! + 1 } as const;
+    const point = { service: name, ...place, at: 'work', hold: numberAt(step) + 1 } as const;
     const handler = {
       of: siteText(place),
       lengthMs: workMs.get(deliveryKey(step))!,

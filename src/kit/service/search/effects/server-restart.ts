@@ -59,7 +59,9 @@ async function crashAndStart(on: Injection): Promise<Restart> {
   const lead = await leadOf(on);
   const isLeaders = point.server !== 'own' || proxies.connected.includes(lead?.server ?? '');
   const server = (isLeaders ? lead?.server : undefined) ?? service.server() ?? parts.servers[0]!;
-  const consumers = new Set(proxies.observer.consuming.map(({ consumer }) => consumer));
+  const consumers = new Set(
+    proxies.observer.consuming.map(({ stream, consumer }) => `${stream} ${consumer}`),
+  );
   if (point.server === 'other') await moveAway(server, on);
   const wasConnected = proxies.connected.includes(server);
   await servers.kill(server, {});
@@ -73,7 +75,9 @@ async function crashAndStart(on: Injection): Promise<Restart> {
 /** That of the service's consumer. For another server than its own, a stream will do. */
 async function leadOf({ service, step, point, parts, stream }: Injection): Promise<Lead | null> {
   const { consuming } = service.proxies.observer;
-  const read = consuming.find(({ consumer }) => consumer === step?.consumer) ?? consuming[0];
+  const read =
+    consuming.find((each) => each.stream === step?.stream && each.consumer === step.consumer) ??
+    consuming[0];
   if (read !== undefined)
     return {
       server: await stream(read.stream).consumer(read.consumer).leader(),

@@ -14,7 +14,7 @@ const NAMED_FROM_MS = 100;
 
 /** @internal */
 export interface Shutdown extends Ending {
-  /** How many messages were sent before the process ended, and how many more were due. */
+  /** How many messages were sent to it before the process ended, and how many more were due. */
   readonly sent: number;
   readonly lacking: number;
   /** The longest time without a message for one of its consumers or subscriptions, while the test had some. */
@@ -46,19 +46,21 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
   const send = async (): Promise<void> => {
     const atMs = Date.now();
     const { isKept, sources } = await rules;
-    // A message may come through another service, so a single source counts as meant by all.
-    const latest = (sources.length > 1 ? sources : [() => true]).map((fits: Fits) => ({
-      fits,
-      atMs,
-    }));
+    const isDirect = inputsIn(parts.traffic.steps).some(
+      (step) => step.service === service.name && parts.traffic.sends.includes(step.subject),
+    );
+    // A message may come through another service, so such a single source counts as meant by all.
+    const meant = sources.length > 1 || (isDirect && sources.length > 0) ? sources : [() => true];
+    const latest = meant.map((fits: Fits) => ({ fits, atMs }));
     for (let ms = FIRST_AFTER_MS; !down.signal.aborted; ms *= 2) {
       const isDue = await passes(ms, down.signal);
       const sent = isDue ? gate.letOneThrough(isKept) : null;
       if (sent !== null || counts.lacking === 0)
         counts.gapMs = maxOf([counts.gapMs, ...latest.map(({ atMs }) => Date.now() - atMs)]);
-      if (isDue) counts[sent === null ? 'lacking' : 'sent']++;
-      for (const each of latest)
-        if (sent !== null && each.fits(sent.destination)) each.atMs = Date.now();
+      if (isDue && sent === null) counts.lacking++;
+      const reached = latest.filter(({ fits }) => sent !== null && fits(sent.destination));
+      if (sent !== null && (reached.length > 0 || !isDirect)) counts.sent++;
+      for (const each of reached) each.atMs = Date.now();
     }
   };
   let hasReceived = false;
@@ -86,7 +88,8 @@ export function metMessages(
   const between = `a message in each step of the shutdown of ${group} (they came up to ${duration(gapMs)} apart)`;
   const untested = [
     ...(sent > 0 && gapMs >= NAMED_FROM_MS ? [between] : []),
-    ...(lacking === 0 ? [] : [sent === 0 ? during : late]),
+    ...(sent === 0 && (lacking > 0 || gapMs >= NAMED_FROM_MS) ? [during] : []),
+    ...(sent > 0 && lacking > 0 ? [late] : []),
     ...(sent > 0 && mayBePassedBy ? [`${during} (other instances can have taken them)`] : []),
   ];
   const text = `${proof.text}, and ${counted(sent, 'message')} came during its shutdown`;

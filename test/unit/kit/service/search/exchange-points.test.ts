@@ -218,14 +218,13 @@ describe('outages of a service with two kinds of message', () => {
     subject: at < 4 ? 'in.user' : 'in.order',
   }));
   /** @param setUp  the messages that need a second exchange, from 0 */
-  function pointsOf(...setUp: number[]): Point[] {
+  function pointsOf(setUp: number[] = [], sends = messages.map(({ subject }) => subject)): Point[] {
     const sent = messages.flatMap(({ beganMs }, at) =>
       (setUp.includes(at) ? [1, 5] : [1]).map((ms) => [beganMs + ms, 20, 0] as const),
     );
     const services = [
       { name: 'shop', instances: 1, steps: stepsOf(messages), exchanges: onConnection(sent) },
     ];
-    const sends = messages.map(({ subject }) => subject);
     const baseline = { ...baselineOf([]), services, sends, sentByTest: 8, sentSingly: 8 } as never;
     const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
     return goals
@@ -240,8 +239,12 @@ describe('outages of a service with two kinds of message', () => {
     ]);
   });
 
+  it('begin before the first message that another service passes on', () => {
+    expect(pointsOf([], Array<string>(8).fill('first'))[0]).toMatchObject({ at: 'ready', hold: 2 });
+  });
+
   it('begin before a first message that opens a connection or sets something up', () => {
-    expect(pointsOf(4).slice(0, 2)).toMatchObject([
+    expect(pointsOf([4]).slice(0, 2)).toMatchObject([
       { at: 'ready', nth: 1, hold: 2 },
       { at: 'idle', nth: 4, hold: 5 },
     ]);

@@ -110,6 +110,16 @@ it('kills in a batch aim at the first one, because a trial leaves the last one u
   expect(new Set(points.map(({ nth }) => nth))).toEqual(new Set([1]));
 });
 
+it('with one ack for each batch, kills also meet a full one that follows a smaller one', () => {
+  const messages = [0, 2, 1_500, 1_502, 1_504, 1_506, 1_508].map((receivedMs, at) => {
+    const end = at === 1 || at === 6 ? 'ack' : null;
+    return { subject: 'in.a', receivedMs, ackedMs: at < 2 ? 900 : 1_900, end } as const;
+  });
+  const { trials } = planSearch(baselineOf(messages), optionsOf('randomKill'));
+  const own = trials.filter(({ goal }) => goal.handler?.of.startsWith('a full batch'));
+  expect(new Set(own.map(({ point }) => point.nth))).toEqual(new Set([7]));
+});
+
 it.each([
   [[6, 2], {}, 8],
   [[4, 2, 4], {}, 6],
@@ -143,6 +153,14 @@ it.each([
   const points = pointsOf(baselineOf(work([ms, 20], 'serial')), 'sigterm');
   const busy = points.filter(({ at, amidMessages }) => amidMessages && at === 'work');
   expect(busy.map(({ subject, nth, hold }) => [subject, nth, hold])).toEqual(expected);
+});
+
+it('a shutdown in a handler also meets the messages that another service passes on', () => {
+  const baseline = { ...baselineOf(work([50, 50], 'serial')), sends: Array(10).fill('first') };
+  const busy = pointsOf(baseline, 'sigterm').filter(
+    (each) => each.amidMessages && each.at === 'work',
+  );
+  expect(busy.map(({ nth, hold }) => [nth, hold])).toEqual([[1, 2]]);
 });
 
 it('each source gets the first message of a shutdown', () => {
@@ -238,6 +256,14 @@ describe('publishes', () => {
     expect(nths).toEqual([2, 6]);
     expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('overlap')]);
     expect(mixedPublishes(beside([]))).toEqual([]);
+  });
+
+  it('of two instances can overlap, though each takes one message at a time', () => {
+    const { steps } = beside(messages.map(({ receivedMs }) => publishAt(receivedMs + 60)))
+      .services[0]!;
+    const shared = steps.map((step) => (step.atMs < 400 ? step : { ...step, service: 'shop 2' }));
+    expect(mixedPublishes(baselineOf(messages, { steps }))).toEqual([]);
+    expect(mixedPublishes(baselineOf(messages, { steps: shared }))).toHaveLength(1);
   });
 
   it('each meet a stream without a leader, unless some are outside the handlers or for a request', () => {

@@ -1,6 +1,12 @@
-import { expect, it } from 'vitest';
-import { metMessages } from '../../../../../src/kit/service/search/effects/shutdown.js';
+import { expect, it, vi } from 'vitest';
+import {
+  metMessages,
+  stopAmidMessages,
+} from '../../../../../src/kit/service/search/effects/shutdown.js';
+import { Gate } from '../../../../../src/kit/service/search/gate.js';
 import { proved } from '../../../../../src/kit/service/search/injection.js';
+import type { Destination } from '../../../../../src/kit/service/test-parts.js';
+import { deliveryOf } from '../../../../support/nats/steps.js';
 
 const SPARSE = 'a message in each step of the shutdown of shop (they came up to 810 ms apart)';
 const LATE = 'a message at the end of the shutdown of shop (the test had no more)';
@@ -16,6 +22,7 @@ it('messages that a sibling can have taken prove nothing', () => {
 it.each([
   [2, 0, 30, []],
   [6, 0, 810, [SPARSE]],
+  [0, 0, 190, ['a message that arrives during the shutdown of shop']],
   [2, 4, 30, [LATE]],
   [6, 1, 810, [SPARSE, LATE]],
 ])(
@@ -25,3 +32,23 @@ it.each([
     expect(metMessages(proved('it ended'), shutdown, 'shop').notTested).toEqual(texts);
   },
 );
+
+it.each([
+  ['in.a', 0],
+  ['first', 1],
+])('of a test that has sent on %s, %i message for another stream counts', async (subject, sent) => {
+  const gate = new Gate();
+  gate.close();
+  void gate.pass(true, { stream: 'OTHER', subject: 'other' });
+  const interrupt = async (_: string, whileDown: () => Promise<void>): Promise<number> => {
+    await vi.waitUntil(() => gate.waiting === 0, 10_000);
+    await whileDown();
+    return Date.now();
+  };
+  const observer = { connections: [], process: { inHand: { isBusy: false } } };
+  const service = { name: 'shop', proxies: { observer }, interrupt };
+  const parts = { traffic: { steps: [deliveryOf(1)], sends: [subject] } };
+  const on = { service, services: [service], gate, parts, step: null, message: null };
+  const rules = { isKept: () => true, sources: [(to: Destination | null) => to?.stream === 'IN'] };
+  expect(await stopAmidMessages(Promise.resolve(rules), on as never)).toMatchObject({ sent });
+});
