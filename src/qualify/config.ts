@@ -213,8 +213,11 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
   const [now, wanted] = [limitsOf(reported), limitsOf(sent)];
   const limits = Object.keys(wanted).filter((key) => now[key] !== wanted[key]);
   if (answer === undefined) return limits;
+  // Versions differ in the streams to which they give a window by default, but none takes it away.
   const isComparable = (key: string): boolean =>
-    OPTIONAL.includes(key) || key in sent || (key in answer && key in reported);
+    OPTIONAL.includes(key) ||
+    key in sent ||
+    (key in answer && (key in reported || key === 'duplicate_window'));
   // Its group decides the number of its replicas.
   const others = Object.keys({ ...answer, ...reported })
     .filter((key) => !(key in wanted) && key !== 'num_replicas' && isComparable(key))

@@ -17,11 +17,7 @@ export function missesOf(plan: StreamsPlan, faults: readonly FaultOutcome[]): Re
   if (faults.length === 0 || failed.length > 0) return failed;
   if (faults.every(({ changedNothing }) => changedNothing))
     return [uncovered('no update changed a configuration')];
-  const idle = plan.isGenerated ? [] : faults.filter(({ changedNothing }) => changedNothing);
-  return [
-    ...idle.map(({ id }) => `update (${id}) changed nothing; give it other values, or remove it`),
-    ...missedStreams(plan, faults).map(({ text }) => text),
-  ].map(uncovered);
+  return missedStreams(plan, faults).map(({ text }) => uncovered(text));
 }
 
 /** A stream that the faults have missed has not passed, however healthy it is. */

@@ -41,6 +41,14 @@ export class Disturbances {
   readonly #holds = new Map<string, Span>();
   readonly #upsets = new Map<string, Span>();
 
+  /** The partitions that are in effect. */
+  readonly partitions = new Set<string>();
+
+  /** When the latest fault began that can lose messages or move leaders. */
+  get lastUpsetMs(): number {
+    return maxOf(Array.from(this.#upsets.values(), ({ fromMs }) => fromMs));
+  }
+
   /** A fault begins that can lose messages or move leaders. @param lasts  until `release` */
   upset(id: string, fromMs: number, lasts: boolean): void {
     this.#upsets.set(id, { fromMs, untilMs: lasts ? Infinity : fromMs });
@@ -52,6 +60,7 @@ export class Disturbances {
   }
 
   release(id: string, atMs: number): void {
+    this.partitions.delete(id);
     const hold = this.#holds.get(id);
     if (hold !== undefined) hold.untilMs = atMs + DRAINED_WITHIN_MS;
     const upset = this.#upsets.get(id);

@@ -288,6 +288,7 @@ export class FaultSchedule {
       const fromMs = Date.now() - (this.#now() - atMs);
       const holds = outcome.kind === 'freeze' || outcome.kind === 'partition';
       if (holds) disturbances.hold(id, fromMs);
+      if (outcome.kind === 'partition') disturbances.partitions.add(id);
       if (upsets(progress.fault))
         disturbances.upset(id, fromMs, holds || factsOf(outcome.kind).ends !== undefined);
       outcome.met = this.#metBy(progress, event);

@@ -11,10 +11,15 @@ import type { Obstacle } from './symptoms.js';
 /** A short `max_age` may empty a stream before it is read. It then gets new messages. */
 const READINGS_MAX = 4;
 
-/** Errors: interrupted. */
+/**
+ * Errors: interrupted.
+ *
+ * @param untilAnswering  waits for the reports of all servers, on which the last look rests
+ */
 export async function judgeStreams(
   streams: readonly TestedStream[],
   options: JudgeOptions,
+  untilAnswering: () => Promise<void>,
 ): Promise<StreamResult[]> {
   const families = streams
     .filter(({ origin }) => origin === null)
@@ -42,6 +47,7 @@ export async function judgeStreams(
   const rested = await Promise.all(
     aggregates.map((each, at) => atRest(each, judged[at]!, options)),
   );
+  await untilAnswering();
   const results = [...judgements, ...rested].map(
     async (each) => (goesOn(each) ? withObstacles(each, await each.lastLook()) : each).result,
   );

@@ -104,14 +104,18 @@ export class Leftovers {
 
   /** The most that a replica may keep, also one that cannot be read. */
   get #unspent(): number {
-    const { ledger, clients, origin, hasMarkers } = this.#stream;
+    const { name, ledger, clients, origin, hasMarkers } = this.#stream;
     if (origin !== null || hasMarkers) return Infinity;
-    return ledger.messages.filter((message) => {
-      const { seq, isRejected } = message;
-      return seq === null
-        ? isRejected !== true
-        : !clients.some((client) => client.isSpent?.(seq, message));
-    }).length;
+    const { length: open } = ledger.messages.filter((message) => {
+      const { seq } = message;
+      return seq !== null && !clients.some((client) => client.isSpent?.(seq, message));
+    });
+    const unanswered = ledger.messages.filter(
+      (each) => each.seq === null && each.isRejected !== true,
+    );
+    // One that was stored has a sequence which no acknowledgement names.
+    const unnamed = this.#options.monitor.furthest(name).last - ledger.acknowledged.size;
+    return open + Math.min(unanswered.length, Math.max(0, unnamed));
   }
 
   #uneven(): Obstacle | null {

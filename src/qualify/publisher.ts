@@ -1,4 +1,5 @@
 /** Publishes unique messages to one stream. No message is ever sent a second time. */
+import type { NatsConnection } from 'nats';
 import { attempt, toErrorData } from '../base/errors.js';
 import type { Prng } from '../base/prng.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
@@ -6,6 +7,7 @@ import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
+import type { Entrances } from './entrances.js';
 import { filled, FULL_REFUSAL } from './config.js';
 import {
   headerBytesOf,
@@ -100,14 +102,15 @@ export class Publisher {
    *
    * @param onStarted  called when the first message has its outcome
    */
-  async run(signal: AbortSignal, onStarted: () => void): Promise<void> {
+  async run(entrances: Entrances, signal: AbortSignal, onStarted: () => void): Promise<void> {
     const { rate, sizes } = this.#load;
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
     const pending = new Set<Promise<void>>();
     while (await passes((1_000 * perTick) / rate, signal)) {
       for (let left = perTick; left > 0 && pending.size < PENDING_MAX; left--) {
         const [subject, size] = [this.nextSubject(), this.#prng.pick('size', sizes)];
-        const sent: Promise<void> = this.publish(subject, size).then(({ seq, sentMs }) => {
+        const through = entrances.forLoad(this.#published);
+        const sent: Promise<void> = this.publish(subject, size, through).then(({ seq, sentMs }) => {
           if (seq !== null) this.loadStoredMs = sentMs;
           pending.delete(sent);
           onStarted();
@@ -200,6 +203,11 @@ export class Publisher {
     return true;
   }
 
+  /** Whether the stream acknowledges a small message that is sent on this connection. */
+  async isReachedBy(connection: NatsConnection): Promise<boolean> {
+    return (await this.publish(this.#load.subjects[0]!, SIZE_MIN, connection)).seq !== null;
+  }
+
   /** A limit for each subject never removes the only message of one, so its loss shows. */
   nextSubject(wantsUnique = false): string {
     const { subjects, wildcards } = this.#load;
@@ -278,15 +286,15 @@ export class Publisher {
     return Object.assign(message, { headerBytes: headerBytesOf(message, headers), headers });
   }
 
-  async publish(subject: string, size: number): Promise<Published> {
+  async publish(
+    subject: string,
+    size: number,
+    connection = this.#admin.connection,
+  ): Promise<Published> {
     const message = this.#ledger.add(subject, size, Date.now());
     const text = this.#textOf(message);
     try {
-      const { seq, isDuplicate } = await publishOnce(
-        this.#admin.connection,
-        text,
-        ANSWER_WITHIN_MS,
-      );
+      const { seq, isDuplicate } = await publishOnce(connection, text, ANSWER_WITHIN_MS);
       if (isDuplicate) {
         this.lastError = WITHOUT_ID;
         this.#refuse(message, DUPLICATE, true);

@@ -7,6 +7,7 @@ import { numberOf, objectOf } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { passes } from '../io/waits.js';
 import { POLL_MS } from '../testbed/monitor.js';
+import type { Entrances } from './entrances.js';
 import type { Published } from './ledger.js';
 import { RECORD_BYTES_MAX } from './limits.js';
 import type { Fit } from './publisher.js';
@@ -127,6 +128,22 @@ export class Recovery {
   /** Waits until the stream takes any message. */
   open(): Promise<Obstacle | null> {
     return this.#watch.until(() => this.#mark(1));
+  }
+
+  /** Waits until it takes a message through each server. */
+  async everyEntrance({ connections }: Entrances): Promise<Obstacle | null> {
+    const { publisher } = this.#stream;
+    const attempt = async (): Promise<Obstacle | null> => {
+      for (const [server, connection] of connections) {
+        if (!(await publisher.isReachedBy(connection))) {
+          const text = `it takes no messages through ${server} (${publisher.lastError})`;
+          return await this.#watch.unavailable(text, { parts: ['routes'] });
+        }
+        connections.delete(server);
+      }
+      return null;
+    };
+    return await this.#watch.until(attempt, () => -connections.size);
   }
 
   /** Waits until it takes a sample of its load, with each size and subject. */

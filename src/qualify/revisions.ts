@@ -9,7 +9,10 @@ import type { Span } from './disturbances.js';
 import type { LimitPeriod } from './limits.js';
 import type { Attempt } from './workloads/workload.js';
 
-type Monitor = Pick<ClusterMonitor, 'answersEverywhere' | 'copiesOf' | 'restWasDownMs'>;
+type Monitor = Pick<
+  ClusterMonitor,
+  'answersEverywhere' | 'copiesOf' | 'furthest' | 'restWasDownMs'
+>;
 
 interface Revision {
   readonly config: StreamConfig;
@@ -40,10 +43,15 @@ export class Revisions {
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
   readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
 
+  /** The number of replicas that was confirmed last, and the sequence that they need for that change to be finished. */
+  #size: { readonly replicas: number; awaited: number | null };
+  #scalings = 0;
+
   /** @param origin  those of the first stream that it copies */
   constructor(first: StreamConfig, origin: Revisions | null) {
     this.#name = first.name;
     this.#origin = origin;
+    this.#size = { replicas: replicasOf(first), awaited: null };
     this.#add(first, 0);
   }
 
@@ -75,6 +83,12 @@ export class Revisions {
     return minOf(this.configs.map(replicasOf));
   }
 
+  /** Whether a later update has overtaken a change of its replicas, or that never came to an end. */
+  get hasUnfinishedScaling(): boolean {
+    const sizes = this.configs.map(replicasOf);
+    return sizes.filter((size, at) => size !== (sizes[at - 1] ?? size)).length > this.#scalings;
+  }
+
   /** When it can have had one replica. */
   get timesAlone(): Span[] {
     return this.#all
@@ -97,9 +111,10 @@ export class Revisions {
 
   /** Whether an update with these changes would leave the configuration as it is. */
   has(changes: Json): boolean {
-    const { config, answer } = this.#latest[0]!;
-    const before = { ...config, ...answer };
-    return isDeepStrictEqual({ ...before, ...changes }, before);
+    return this.#latest.every(({ config, answer }) => {
+      const before = { ...config, ...answer };
+      return isDeepStrictEqual({ ...before, ...changes }, before);
+    });
   }
 
   /** Notes an update that is about to be sent. */
@@ -140,6 +155,7 @@ export class Revisions {
   observe(monitor: Monitor): void {
     this.#noteReverted(monitor);
     this.#noteLags(monitor);
+    this.#noteScaling(monitor);
     this.#endOldLimits(monitor);
   }
 
@@ -172,6 +188,18 @@ export class Revisions {
       else if (revision.lapse !== null) revision.lapse.untilMs = downMs;
       else revision.lapses.push((revision.lapse = { fromMs: Date.now(), untilMs: 0 }));
     }
+  }
+
+  #noteScaling(monitor: Monitor): void {
+    const replicas = replicasOf(this.confirmed);
+    if (replicas !== this.#size.replicas)
+      this.#size = { replicas, awaited: monitor.furthest(this.#name).last };
+    const { awaited } = this.#size;
+    const copies = [...monitor.copiesOf(this.#name).values()];
+    if (awaited === null || copies.length !== replicas || copies.some(({ last }) => last < awaited))
+      return;
+    this.#size.awaited = null;
+    this.#scalings++;
   }
 
   #noteLags(monitor: Monitor): void {

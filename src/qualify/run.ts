@@ -18,13 +18,14 @@ import { decide, examined } from '../run/decide.js';
 import type { TimedEvent } from '../run/events.js';
 import type { Reason, Verdict } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
-import { ACCOUNT, Testbed, type ServerSetup } from '../testbed/testbed.js';
-import { fullBlocksOf } from '../testbed/truncation.js';
+import { Testbed, type ServerSetup } from '../testbed/testbed.js';
 import { originsOf } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
+import { Blocks } from './blocks.js';
 import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
+import { Entrances } from './entrances.js';
 import { fillBlocks } from './fill.js';
 import { followersReport, Inventory } from './inventory.js';
 import { judgeStreams } from './judge.js';
@@ -37,6 +38,8 @@ import { runLoad } from './workloads/load.js';
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
 /** Messages are published for this long after the last fault has ended. */
 const TAIL_MS = 2_000;
+/** A fault meets the messages that were stored within this time before it. */
+const UNDER_WAY_MS = 2_000;
 
 export type RunPhase = 'starting' | 'publishing' | 'checking';
 
@@ -224,6 +227,8 @@ class Runner {
       void untilDied.then(() => this.#fail('interrupted', `${name} ended the run`));
     }
     await using clients = await connectTo(bed, signal);
+    await using entrances = new Entrances(disturbances);
+    await entrances.open(bed, signal);
     const streams = await this.#create(clients, new Inventory(servers, this.hasFollowerStates));
     const monitor = new ClusterMonitor(servers);
     void monitor.run(signal, () => {
@@ -244,18 +249,14 @@ class Runner {
     for (const consumer of consumers) void consumer.serve(reader!, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     await monitor.refresh();
-    const blocksOf = (name: string): number => {
-      const holders = monitor.holdersOf(name).map((holder) => bed.servers.server(holder));
-      const counts = holders.map((server) => fullBlocksOf(server, ACCOUNT, name));
-      return counts.length === 0 ? 0 : minOf(counts);
-    };
+    const blocks = new Blocks(bed, monitor, [...streams.values()]);
     const payloadMax = clients.admin.connection.info?.max_payload ?? 0;
     await fillBlocks([...streams.values()], {
       payloadMax,
-      blocksOf,
+      blocksOf: blocks.of,
       signal,
     });
-    this.blocks = Object.fromEntries([...streams.keys()].map((name) => [name, blocksOf(name)]));
+    this.blocks = Object.fromEntries([...streams.keys()].map((name) => [name, blocks.of(name)]));
     for (const { name, watch } of tailed)
       void watch.tail(reader!, Math.max(1, monitor.furthest(name).last), signal);
     this.#options.onPhase?.('publishing');
@@ -268,10 +269,14 @@ class Runner {
       streams,
       disturbances,
       onError,
-      onEvent: this.events.add,
+      onEvent: (event, agoMs) => {
+        if (event.kind === 'process' && event.state === 'starting') blocks.noteStart(event.slot);
+        this.events.add(event, agoMs);
+      },
     });
     this.faults = schedule.outcomes;
-    await this.#publishThrough(schedule, [...streams.values()]);
+    await this.#publishThrough(schedule, [...streams.values()], entrances);
+    blocks.end();
     refuseIfEnded(signal);
     pushAll(this.reasons, missesOf(plan, this.faults));
     this.#options.onPhase?.('checking');
@@ -279,13 +284,16 @@ class Runner {
       ...clients,
       monitor,
       disturbances,
+      entrances,
       stallAtMostMs: plan.stallAtMostMs,
       onWait: this.#noteWait,
       signal,
     };
-    const results = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
+    const judged = judgeStreams([...streams.values()], judging, () =>
+      this.#untilAnswering(monitor),
+    );
+    const results = await unlessAborted(judged, signal);
     this.streams = withCoverage(results, plan, this.faults);
-    if (results.every(({ doubts }) => doubts.length === 0)) await this.#untilAnswering(monitor);
     for (const server of servers) {
       const page = await server.monitor<{ readonly version: string }>('varz').catch(() => null);
       if (page !== null) this.endedOn[server.name] = page.version;
@@ -294,7 +302,7 @@ class Runner {
     }
   }
 
-  /** The last checks rest on the servers' reports, so one that has stopped answering could hide anything. */
+  /** A server that has stopped answering could hide anything. */
   async #untilAnswering(monitor: ClusterMonitor): Promise<void> {
     const withinMs = this.#plan.stallAtMostMs.others;
     const look = async (): Promise<string[]> => {
@@ -303,7 +311,7 @@ class Runner {
       return monitor.silent;
     };
     const silent = await poll({ withinMs, everyMs: POLL_MS }, look, ({ length }) => length === 0);
-    const text = `after the last check, ${listed(silent)} gave no report for ${duration(withinMs)}`;
+    const text = `after the last reading, ${listed(silent)} gave no report for ${duration(withinMs)}`;
     if (silent.length > 0) this.reasons.push({ verdict: 'inconclusive', text });
   }
 
@@ -346,7 +354,11 @@ class Runner {
     await Promise.all(waits);
   }
 
-  async #publishThrough(schedule: FaultSchedule, streams: readonly TestedStream[]): Promise<void> {
+  async #publishThrough(
+    schedule: FaultSchedule,
+    streams: readonly TestedStream[],
+    entrances: Entrances,
+  ): Promise<void> {
     const signal = this.#signal;
     const stop = new AbortController();
     const origins = streams.filter(({ origin }) => origin === null);
@@ -356,7 +368,9 @@ class Runner {
     Object.assign(this.#disturbances, { areOn: true, beganMs: Date.now() });
     const started = origins.map(
       ({ publisher }) =>
-        new Promise<void>((resolve) => publishing.push(publisher.run(stop.signal, resolve))),
+        new Promise<void>((resolve) =>
+          publishing.push(publisher.run(entrances, stop.signal, resolve)),
+        ),
     );
     let faultsFromMs: number;
     try {
@@ -371,8 +385,9 @@ class Runner {
     await unlessAborted(Promise.all(publishing), signal);
     Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
     const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
+    const dueMs = Math.max(firstMs, this.#disturbances.lastUpsetMs - UNDER_WAY_MS);
     for (const { publisher, untested } of firstMs < Infinity ? streams : [])
-      if ((publisher.loadStoredMs ?? 0) < firstMs) untested.push(SKIPPABLE.writes);
+      if ((publisher.loadStoredMs ?? 0) < dueMs) untested.push(SKIPPABLE.writes);
   }
 
   readonly #noteWait = (stream: string, seen: string | null): void => {

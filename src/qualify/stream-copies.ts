@@ -8,6 +8,7 @@ import { seenOf } from '../nats/servers/monitor.js';
 import { checkCopies, type Checked, type Expectation } from './check.js';
 import { hasSources, isQueue } from './config.js';
 import type { Disturbances } from './disturbances.js';
+import type { Entrances } from './entrances.js';
 import { excessIn, oversized } from './excess.js';
 import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
@@ -25,6 +26,7 @@ import { weightsIn } from './weights.js';
 export interface JudgeOptions extends RecoveryOptions {
   readonly access: JetStreamAccess;
   readonly disturbances: Disturbances;
+  readonly entrances: Entrances;
 }
 
 /** Checks copies that were read, with the limits as they apply at the time of the call. */

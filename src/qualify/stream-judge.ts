@@ -127,6 +127,8 @@ export class StreamJudge {
       this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
     }
     if (nth === 1) await this.#step();
+    if (nth === 1 && this.#owesSeries)
+      this.#passed(await this.#recovery.everyEntrance(this.#options.entrances));
     const stalled = this.#stalls.flatMap(({ parts = [] }) => parts);
     if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
     this.#isOpen = this.#passed(await this.#recovery.mark());
@@ -184,6 +186,7 @@ export class StreamJudge {
     ]);
     const works = this.#isOpen && this.#recovery.replicas.servers !== null;
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
+    if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push('finished scaling');
     // No further reading follows, and one symptom must not hide another.
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));

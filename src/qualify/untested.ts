@@ -46,6 +46,7 @@ const EARLY_LOSS = 'early losses and extra messages';
 const WHEN_FULL = 'the refusals';
 const REPEATED = 'redeliveries';
 const CONSUMER_KEY = "the consumers' ";
+export const SEVERAL_BLOCKS = 'several storage blocks';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -95,6 +96,10 @@ export function untestedOf(
     const isMoved = ({ name }: { name: string }): boolean =>
       faults.some(({ kind, consumer = name }) => kind === 'consumerStepDown' && consumer === name);
     if (!consumers.every(isMoved)) met.delete('consumerStepDown');
+    const idle = summary.faults.filter(
+      ({ id, changedNothing }) =>
+        changedNothing === true && !plan.isGenerated && planned.get(id)!.streams.includes(name),
+    );
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const hasRemoved = (result?.removedByLimits ?? 0) > 0;
@@ -102,6 +107,7 @@ export function untestedOf(
     const read = result?.consumers ?? [];
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault)),
+      ...idle.map(({ id }) => `the update ${id} (it changed nothing)`),
       isAlone && SINGLE_REPLICA,
       ...(noted.get(name) ?? []),
       (result?.servers.length ?? 0) === 0 && SKIPPABLE.content,
@@ -117,7 +123,7 @@ export function untestedOf(
       hasRemoved &&
         (hasSources(config) || isSet(config['subject_delete_marker_ttl'])) &&
         EARLY_LOSS,
-      !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
+      !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && SEVERAL_BLOCKS,
       ...featuresOf(stream),
     ];
     return [name, [...new Set(topics)].filter((topic) => topic !== false)];

@@ -110,6 +110,7 @@ it.concurrent.each<[Json, Json, string | undefined]>([
   [{ compression: 'none' }, { compression: undefined }, undefined],
   [{}, { deny_purge: true }, 'outdated'],
   [{}, { duplicate_window: 1e9 }, 'outdated'],
+  [{}, { duplicate_window: undefined }, 'outdated'],
   [{}, { max_consumers: 5 }, 'outdated'],
   [{}, { republish: { src: '>', dest: 'out.>' } }, 'outdated'],
   [{}, { metadata: { team: 'a' } }, 'outdated'],
@@ -809,12 +810,27 @@ it.concurrent.each<[string, Json, Json, number, number, string | undefined]>([
       ['n2', { last: 3, messages: 1 }],
     ] as const;
     vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
+    vi.spyOn(monitor, 'furthest').mockReturnValue(counts[0][1]);
     recovery.replicas.servers = ['n1', 'n2'];
     const removedMs = (seq: number): number => (seq === 2 ? goneMs : Infinity);
     const seen = { held, copies: [{ server: 'n1', held }], removedMs } as unknown as Seen;
     expect((await recovery.replicas.cleanUp(seen, vi.fn()))?.symptom).toBe(symptom);
   },
 );
+
+it('an unanswered message without a sequence excuses nothing that a follower keeps', async () => {
+  const { stream, recovery, monitor } = await afterFaults({ retention: 'interest', max_msgs: 9 });
+  await stream.update({ max_msgs: -1 }, monitor);
+  vi.spyOn(stream.consumers[0]!, 'ackedMs').mockReturnValue(0);
+  stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
+  stream.ledger.add('S', 16, 0);
+  const counts = new Map([0, 1].map((messages) => [`n${messages + 1}`, { last: 1, messages }]));
+  vi.spyOn(monitor, 'copiesOf').mockReturnValue(counts as never);
+  vi.spyOn(monitor, 'furthest').mockReturnValue(counts.get('n2')!);
+  recovery.replicas.servers = ['n1', 'n2'];
+  const seen = { ...NOTHING, copies: [{ server: 'n1', held: new Map(), upTo: Infinity }] };
+  expect((await recovery.replicas.cleanUp(seen, vi.fn()))?.symptom).toBe('lingering');
+});
 
 describe('a consumer whose stream has expired', () => {
   type Delivery = Pick<Msg, 'subject' | 'data' | 'headers'>;

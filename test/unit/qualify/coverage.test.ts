@@ -67,14 +67,12 @@ it.each<[string, object[], Met[], string[]]>([
   expect(missesOf(...runOf(streams, faults))).toEqual(reasons);
 });
 
-it('an update that changed nothing is uncovered, also beside one that did', () => {
+it('an update that changed nothing is named, also beside one that did', () => {
   const updates = [5, 9].map((limit): Met => [{ update: { max_msgs: limit } }, 'A']);
   const [plan, [first, second]] = runOf([A], updates);
   const faults = [first!, { ...second!, changedNothing: true }];
-  expect(missesOf(plan, faults).map(({ text }) => text)).toEqual([
-    'update (faults[1]) changed nothing; give it other values, or remove it',
-  ]);
-  expect(missesOf({ ...plan, isGenerated: true }, faults)).toEqual([]);
+  const topics = untestedOf(plan, { faults, streams: [], blocks: {} }, new Map()).get('A');
+  expect(topics).toContain('the update faults[1] (it changed nothing)');
 });
 
 it('a stream that the faults have missed is uncovered, unless it failed', () => {

@@ -23,6 +23,7 @@ function after(polls: readonly Third[]): Revisions {
     vi.advanceTimersByTime(1_000);
     const configs = typeof third === 'string' ? [NEW, NEW] : [NEW, NEW, third];
     revisions.observe({
+      furthest: () => ({ last: 0 }),
       answersEverywhere: configs.length === 3,
       restWasDownMs: third === 'silent' ? null : third === 'down' ? Date.now() : Infinity,
       copiesOf: () => new Map(configs.map((config, at) => [`n${at + 1}`, { config }])),
@@ -56,4 +57,21 @@ it('notes the polls at which a copy lacks the update, and the end of each row', 
   const { lags } = after([OLD, OLD, 'down', 'down', OLD, NEW, NEW]);
   const rows = [...lags].map(([server, own]) => [server, own.map(({ hasFailed }) => hasFailed)]);
   expect(rows).toEqual([['n3', [true, true, false, true, false]]]);
+});
+
+it.each<[string, number[], boolean]>([
+  ['have caught up', [9, 9, 9], false],
+  ['are behind', [9, 0, 0], true],
+  ['do not exist', [9], true],
+])('a stream scales back when its new replicas %s', (_, lasts, isUnfinished) => {
+  const revisions = new Revisions({ name: 'S' }, null);
+  for (const own of [lasts, [9]]) {
+    const { config } = revisions.send({ num_replicas: own === lasts ? 3 : 1 });
+    revisions.confirm(config);
+    revisions.observe({
+      furthest: () => ({ last: 9 }),
+      copiesOf: () => new Map(own.map((last, at) => [`n${at + 1}`, { config, last }])),
+    } as unknown as ClusterMonitor);
+  }
+  expect(revisions.hasUnfinishedScaling).toBe(isUnfinished);
 });

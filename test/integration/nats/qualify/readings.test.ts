@@ -5,11 +5,13 @@ import { numberOf, objectOf } from '../../../../src/base/json.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import { NatsServer } from '../../../../src/nats/servers/server.js';
-import type { Identify } from '../../../../src/qualify/ledger.js';
+import { SIZE_MIN, type Identify } from '../../../../src/qualify/ledger.js';
+import { Publisher } from '../../../../src/qualify/publisher.js';
 import { Recovery } from '../../../../src/qualify/recovery.js';
 import { Replicas } from '../../../../src/qualify/replicas.js';
 import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
+import { SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed } from './harmed.js';
@@ -53,6 +55,42 @@ onServers('the readings of a stream', () => {
     });
   });
 
+  it('follow a load on both sides of a partition, and a message through each server', async () => {
+    const publish = vi.spyOn(Publisher.prototype, 'publish');
+    const { summary } = await runHarmed({
+      streams: [{ config: { name: 'S', num_replicas: 3 } }],
+      faults: [{ partition: 'isolate:leader', at: '100ms', for: '2s' }],
+    });
+    const serversOf = (isSmall: boolean): Set<string | undefined> =>
+      new Set(
+        publish.mock.calls.flatMap(([, size, connection]) =>
+          connection !== undefined && (size === SIZE_MIN) === isSmall ? connection.getServer() : [],
+        ),
+      );
+    expect([summary.verdict, serversOf(false).size, serversOf(true).size]).toEqual(['held', 3, 3]);
+  });
+
+  it('find a server whose clients do not reach a stream', async () => {
+    const isReachedBy = vi.spyOn(Publisher.prototype, 'isReachedBy');
+    isReachedBy.mockImplementation(({ info }) => Promise.resolve(info?.server_name !== 'n2'));
+    const streams = [{ config: { name: 'S' } }];
+    const { summary } = await runHarmed({ streams, expect: { stallAtMost: '5s' } });
+    expect(summary.streams[0]!.reasons).toEqual([
+      expect.stringContaining('it takes no messages through n2'),
+    ]);
+  });
+
+  it('name the blocks that were gone before a server had to recover them', async () => {
+    const streams = ['KEPT', 'PURGED'].map((name) => ({ config: { name }, fillBlocks: 2 }));
+    const faults = [
+      { id: 'limit', update: { max_msgs: 1 }, stream: 'PURGED', at: '100ms' },
+      { stop: 'r1', after: 'limit', restartAfter: '1ms' },
+    ];
+    const { untested } = await runHarmed({ servers: 1, streams, faults });
+    const named = [...untested].filter(([, topics]) => topics.includes(SEVERAL_BLOCKS));
+    expect(named.map(([name]) => name)).toEqual(['PURGED']);
+  });
+
   it('decide nothing if a server hangs after them', async () => {
     const polls = vi.spyOn(NatsServer.prototype, 'monitor');
     vi.spyOn(Replicas.prototype, 'expire').mockImplementation(() => {
@@ -63,7 +101,7 @@ onServers('the readings of a stream', () => {
     const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '5s' } });
     expect(summary).toMatchObject({
       verdict: 'inconclusive',
-      reasons: [{ text: 'after the last check, n1 gave no report for 5 s' }],
+      reasons: [{ text: 'after the last reading, n1 gave no report for 5 s' }],
     });
   });
 

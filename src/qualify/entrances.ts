@@ -1,0 +1,43 @@
+/**
+ * A connection to each server, which never moves to another. The run's own connection has one
+ * server at a time, so it would write on only one side of a partition, and try no other's routes.
+ */
+import type { NatsConnection } from 'nats';
+import { disposeAll } from '../io/closing.js';
+import { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import type { Testbed } from '../testbed/testbed.js';
+import type { Disturbances } from './disturbances.js';
+
+export class Entrances implements AsyncDisposable {
+  readonly #clients = new Map<string, JetStreamAdmin>();
+  readonly #disturbances: Pick<Disturbances, 'partitions'>;
+
+  constructor(disturbances: Pick<Disturbances, 'partitions'>) {
+    this.#disturbances = disturbances;
+  }
+
+  /** A server alone needs none. Errors: those of openConnection. */
+  async open(bed: Testbed, signal: AbortSignal): Promise<void> {
+    const { servers } = bed.servers;
+    for (const { name, url } of servers.length === 1 ? [] : servers)
+      this.#clients.set(
+        name,
+        await JetStreamAdmin.open({ ...bed.settings, servers: [url] }, signal),
+      );
+  }
+
+  /** By server. */
+  get connections(): Map<string, NatsConnection> {
+    return new Map([...this.#clients].map(([server, { connection }]) => [server, connection]));
+  }
+
+  /** During a partition the servers take turns with the load. Undefined: it takes the usual way. */
+  forLoad(nth: number): NatsConnection | undefined {
+    if (this.#disturbances.partitions.size === 0) return undefined;
+    return [...this.#clients.values()][nth % this.#clients.size]?.connection;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return disposeAll(this.#clients.values());
+  }
+}
