@@ -112,8 +112,13 @@ it('kills in a batch aim at the first one, because a trial leaves the last one u
 
 it('with one ack for each batch, kills also meet a full one that follows a smaller one', () => {
   const messages = [0, 2, 1_500, 1_502, 1_504, 1_506, 1_508].map((receivedMs, at) => {
-    const end = at === 1 || at === 6 ? 'ack' : null;
-    return { subject: 'in.a', receivedMs, ackedMs: at < 2 ? 900 : 1_900, end } as const;
+    const isAcked = at === 1 || at === 6;
+    return {
+      subject: 'in.a',
+      receivedMs,
+      ackedMs: at < 2 ? 900 : 1_900,
+      ...(!isAcked && { end: null }),
+    };
   });
   const { trials } = planSearch(baselineOf(messages), optionsOf('randomKill'));
   const own = trials.filter(({ goal }) => goal.handler?.of.startsWith('a full batch'));
