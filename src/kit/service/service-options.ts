@@ -76,10 +76,13 @@ export function freeName(stem: string, taken: ReadonlySet<string>): string {
   return name;
 }
 
+/** Each instance has URLs of its own, so these stand in for them. */
+const ANY_URLS = ['1', '2', '3', '4', '5'].map((port) => `nats://127.0.0.1:${port}`);
+
 /** Equal for the instances of one service. One program may play several roles. */
 export function roleOf(
   program: Command | ServiceFunction,
   { name, env, cwd }: ServiceOptions,
 ): string {
-  return name ?? JSON.stringify([program, typeof env === 'function' ? String(env) : env, cwd]);
+  return name ?? JSON.stringify([program, typeof env === 'function' ? env(ANY_URLS) : env, cwd]);
 }

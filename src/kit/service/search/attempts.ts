@@ -5,7 +5,7 @@ import type { Baseline } from './baseline.js';
 import type { FaultPoint } from './fault-point.js';
 import { FAULTS } from './faults.js';
 import type { Goal } from './goal.js';
-import { holdsAllWork, withHold } from './holds.js';
+import { holdsAllWork, isBeforeWork, withHold } from './holds.js';
 import type { Proof } from './injection.js';
 import type { PlannedTrial } from './plan.js';
 import { withoutIds } from './sites.js';
@@ -81,7 +81,8 @@ function anotherWay(
       };
     }
     case 'noLaterWork':
-      if (at === 'ready') return null;
+      // The first message may have been the only one for it.
+      if (at === 'ready') return isBeforeWork(point) ? beforeAnyWork(point, baseline) : null;
       return holdsAllWork(point) || baseline.sentByTest < 2
         ? beforeAnyWork(point, baseline)
         : { ...first, hold: 2 };

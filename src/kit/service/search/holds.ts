@@ -13,6 +13,11 @@ export function holdsAllWork({ at, nth = 1, hold }: FaultPoint): boolean {
   return at === 'ready' || (nth === 1 && hold === 2);
 }
 
+/** Whether the test's first messages are to meet the fault. */
+export function isBeforeWork({ at, hold, exchange }: FaultPoint): boolean {
+  return at === 'ready' && hold !== undefined && exchange === undefined;
+}
+
 /**
  * A crash needs work in flight, and one later message of each kind that can overtake the
  * redeliveries. After an outage each source needs later work, so most messages wait.

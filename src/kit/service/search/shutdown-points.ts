@@ -49,9 +49,8 @@ function amidSlowHandlers({ name, steps }: KnownService, baseline: Baseline): Go
   return [...groupBy(inputs, sourceKey)].flatMap(([source, own]) => {
     // If one ack covers several messages, work does not begin with each.
     if (!own.every((step) => workMs.has(deliveryKey(step)))) return [];
-    // What another service passes on has no number, so its first one stands for the test's first.
-    const numberAt = (step: TimedStep): number =>
-      numberOf(step) ?? (step === own[0] ? 1 : Infinity);
+    // What another service passes on has no number, so all messages after the test's first one wait.
+    const numberAt = (step: TimedStep): number => numberOf(step) ?? 1;
     const slow = own.filter(
       (step) => workMs.get(deliveryKey(step))! >= SLOW_MS && numberAt(step) + 1 < sentByTest,
     );

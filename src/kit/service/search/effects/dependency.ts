@@ -6,6 +6,7 @@ import { passes } from '../../../../io/waits.js';
 import { timestamp } from '../../clock.js';
 import { inputsIn, type StepKind, type Traffic } from '../../proxy/traffic.js';
 import type { ArmOptions } from '../fault-point.js';
+import { isBeforeWork } from '../holds.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 
 /** Longer than the quick retries of most frameworks. */
@@ -121,7 +122,7 @@ export function wasAway(
   const seen = `${counted(closed, 'connection')} closed, and the port refused new ones for ${length}`;
   const text = `${seen}, which ${counted(messages, 'message')} met`;
   // Before its first message a service need not have a connection.
-  const isBeforeWork =
-    point.at === 'ready' && point.hold !== undefined && point.exchange === undefined;
-  return proved(text, closed > 0 || isBeforeWork ? [longer] : [longer, idle]);
+  if (!isBeforeWork(point)) return proved(text, closed > 0 ? [longer] : [longer, idle]);
+  const first = `an outage of ${listed(names)} at the first message of ${point.service ?? 'a service'}`;
+  return proved(text, messages > 0 ? [longer] : [longer, first]);
 }

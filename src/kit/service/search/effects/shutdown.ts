@@ -2,7 +2,7 @@
 import { maxOf } from '../../../../base/collections.js';
 import { counted, duration } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
-import { inputsIn } from '../../proxy/traffic.js';
+import { inputsIn, type Step } from '../../proxy/traffic.js';
 import type { Destination } from '../../test-parts.js';
 import { siblingsOf, type Injection, type Proof } from '../injection.js';
 import { endProcess, type Ending } from './process.js';
@@ -17,6 +17,8 @@ export interface Shutdown extends Ending {
   /** How many messages were sent to it before the process ended, and how many more were due. */
   readonly sent: number;
   readonly lacking: number;
+  /** How many went elsewhere, with no sign that they were passed on to it in time. */
+  readonly astray: number;
   /** The longest time without a message for one of its consumers or subscriptions, while the test had some. */
   readonly gapMs: number;
   /** Whether it received none, and has siblings that can have taken them. */
@@ -42,13 +44,13 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
     down.abort();
     return Promise.resolve();
   });
-  const counts = { sent: 0, lacking: 0, gapMs: 0 };
+  const counts = { sent: 0, lacking: 0, astray: 0, gapMs: 0 };
+  const isDirect = inputsIn(parts.traffic.steps).some(
+    (step) => step.service === service.name && parts.traffic.sends.includes(step.subject),
+  );
   const send = async (): Promise<void> => {
     const atMs = Date.now();
     const { isKept, sources } = await rules;
-    const isDirect = inputsIn(parts.traffic.steps).some(
-      (step) => step.service === service.name && parts.traffic.sends.includes(step.subject),
-    );
     // A message may come through another service, so such a single source counts as meant by all.
     const meant = sources.length > 1 || (isDirect && sources.length > 0) ? sources : [() => true];
     const latest = meant.map((fits: Fits) => ({ fits, atMs }));
@@ -58,18 +60,22 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
       if (sent !== null || counts.lacking === 0)
         counts.gapMs = maxOf([counts.gapMs, ...latest.map(({ atMs }) => Date.now() - atMs)]);
       if (isDue && sent === null) counts.lacking++;
-      const reached = latest.filter(({ fits }) => sent !== null && fits(sent.destination));
-      if (sent !== null && (reached.length > 0 || !isDirect)) counts.sent++;
-      for (const each of reached) each.atMs = Date.now();
+      if (sent === null) continue;
+      // A request has no stream that would tell whose it is.
+      const isOwn = sources.some((fits) => fits(sent.destination));
+      counts[isOwn && (isDirect || sent.destination !== null) ? 'sent' : 'astray']++;
+      for (const each of latest) if (each.fits(sent.destination)) each.atMs = Date.now();
     }
   };
-  let hasReceived = false;
-  down.signal.addEventListener('abort', () => {
-    hasReceived = inputsIn(parts.traffic.steps.slice(from)).some(
-      (step) => step.service === service.name,
-    );
-  });
+  let during: readonly Step[] = [];
+  down.signal.addEventListener('abort', () => (during = parts.traffic.steps.slice(from)));
   const [ended] = await Promise.all([ending.finally(() => down.abort()), send()]);
+  const { sources } = await rules;
+  const hasReceived = inputsIn(during).some((step) => step.service === service.name);
+  const isStoredForIt = ({ kind, stream, subject }: Step): boolean =>
+    kind === 'publishAck' && sources.some((fits) => fits({ stream: stream!, subject }));
+  if (!isDirect && (hasReceived || during.some(isStoredForIt)))
+    [counts.sent, counts.astray] = [counts.sent + counts.astray, 0];
   const mayBePassedBy = !hasReceived && siblingsOf(service, on.services).length > 0;
   return { ...ended, ...counts, mayBePassedBy };
 }
@@ -80,7 +86,7 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
  */
 export function metMessages(
   proof: Proof,
-  { sent, lacking, gapMs, mayBePassedBy }: Shutdown,
+  { sent, lacking, astray, gapMs, mayBePassedBy }: Shutdown,
   group: string,
 ): Proof {
   const during = `a message that arrives during the shutdown of ${group}`;
@@ -88,7 +94,7 @@ export function metMessages(
   const between = `a message in each step of the shutdown of ${group} (they came up to ${duration(gapMs)} apart)`;
   const untested = [
     ...(sent > 0 && gapMs >= NAMED_FROM_MS ? [between] : []),
-    ...(sent === 0 && (lacking > 0 || gapMs >= NAMED_FROM_MS) ? [during] : []),
+    ...(sent === 0 && lacking + astray > 0 ? [during] : []),
     ...(sent > 0 && lacking > 0 ? [late] : []),
     ...(sent > 0 && mayBePassedBy ? [`${during} (other instances can have taken them)`] : []),
   ];

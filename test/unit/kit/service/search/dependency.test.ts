@@ -23,3 +23,13 @@ it('an outage has no proof unless the port was seen to refuse', () => {
   );
   expect(misses).toEqual([null, 'noEffect']);
 });
+
+it.each([
+  [0, true],
+  [1, false],
+])('an outage before any work, which %i messages met, is named: %s', (messages, isNamed) => {
+  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, closed: 0, isRefusing: true };
+  const point = { fault: 'dependencyOutage', service: 'shop', at: 'ready', hold: 2 } as const;
+  const { notTested } = wasAway({ ...outage, messages }, { point });
+  expect(notTested.includes('an outage of db at the first message of shop')).toBe(isNamed);
+});
