@@ -12,7 +12,7 @@ export interface CellRun {
   readonly findings: readonly Finding[];
   /** Why it proves less than it should, apart from its findings; null: it does not. */
   readonly gap: string | null;
-  /** The streams that it did not leave inconclusive. None, if it found nothing and a fault did not happen. */
+  /** The streams that it did not leave inconclusive. If a fault did not happen, only those with a symptom. */
   readonly decided: readonly string[];
   readonly untested: Untested;
 }
@@ -75,11 +75,10 @@ export class CellRunner {
     if (findings.length > 0) cell.report ??= onFailure(run);
     const isOpen = summary.verdict !== 'held' && findings.length === 0;
     const gap = gapOf(summary) ?? (isOpen ? summary.verdict : null);
-    const mayHaveEscaped =
-      findings.length === 0 && summary.faults.some(({ status }) => status !== 'installed');
-    const decided = mayHaveEscaped
-      ? []
-      : summary.streams.filter(({ verdict }) => verdict !== 'inconclusive');
+    const isWhole = summary.faults.every(({ status }) => status === 'installed');
+    const decided = summary.streams.filter(({ verdict, symptom }) =>
+      isWhole ? verdict !== 'inconclusive' : symptom !== null,
+    );
     return { seed, findings, gap, decided: decided.map(({ name }) => name), untested };
   }
 }

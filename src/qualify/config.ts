@@ -213,11 +213,12 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
   const [now, wanted] = [limitsOf(reported), limitsOf(sent)];
   const limits = Object.keys(wanted).filter((key) => now[key] !== wanted[key]);
   if (answer === undefined) return limits;
-  // Versions differ in the streams to which they give a window by default, but none takes it away.
+  // From 2.14 on, a stream with sources has no window by default. Upstream: pull request 7651.
+  const keepsDefault = (key: string): boolean => key === 'duplicate_window' && !hasSources(sent);
   const isComparable = (key: string): boolean =>
     OPTIONAL.includes(key) ||
     key in sent ||
-    (key in answer && (key in reported || key === 'duplicate_window'));
+    (key in answer && (key in reported || keepsDefault(key)));
   // Its group decides the number of its replicas.
   const others = Object.keys({ ...answer, ...reported })
     .filter((key) => !(key in wanted) && key !== 'num_replicas' && isComparable(key))

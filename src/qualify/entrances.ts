@@ -31,10 +31,9 @@ export class Entrances implements AsyncDisposable {
     return new Map([...this.#clients].map(([server, { connection }]) => [server, connection]));
   }
 
-  /** During a partition the servers take turns with the load. Undefined: it takes the usual way. */
-  forLoad(nth: number): NatsConnection | undefined {
-    if (this.#disturbances.partitions.size === 0) return undefined;
-    return [...this.#clients.values()][nth % this.#clients.size]?.connection;
+  /** Those that share the load now. None: it takes the usual way. */
+  get ofLoad(): NatsConnection[] {
+    return this.#disturbances.partitions.size === 0 ? [] : [...this.connections.values()];
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -45,6 +45,8 @@ export interface FaultOutcome {
   /** The streams that it met: those with a copy where it struck, or those that it changed. */
   met: readonly string[];
   reason: string | null;
+  /** For a freeze or a partition: the streams that had another leader by its end. */
+  deposed?: readonly string[];
   /** An update whose streams had these values already. */
   changedNothing?: boolean;
 }
@@ -256,6 +258,13 @@ export class FaultSchedule {
     );
   }
 
+  #deposedBy({ outcome, roles }: Progress): string[] {
+    return outcome.met.filter((name) => {
+      const [before] = [...roles].find(([, own]) => own[name] === 'leader') ?? [];
+      return before !== undefined && (this.#options.monitor.leaderOf(name) ?? before) !== before;
+    });
+  }
+
   #record(event: ClusterEvent): void {
     const { bed, monitor, disturbances, onError } = this.#options;
     if (event.kind === 'fault') this.#recordFault(event);
@@ -277,7 +286,9 @@ export class FaultSchedule {
     const server = slot === null ? null : bed.serverOf(slot);
     const lane = server ?? outcome.on ?? (links === undefined ? 'cluster' : null);
     onEvent({ ...event, fault: outcome.kind, slot: lane }, this.#now() - atMs);
+    const holds = outcome.kind === 'freeze' || outcome.kind === 'partition';
     if (state === 'healed') {
+      if (holds) outcome.deposed ??= this.#deposedBy(progress);
       progress.overMs ??= atMs;
       disturbances.release(id, Date.now());
       return;
@@ -286,7 +297,6 @@ export class FaultSchedule {
     if (state === 'installed') {
       progress.atMs = atMs;
       const fromMs = Date.now() - (this.#now() - atMs);
-      const holds = outcome.kind === 'freeze' || outcome.kind === 'partition';
       if (holds) disturbances.hold(id, fromMs);
       if (outcome.kind === 'partition') disturbances.partitions.add(id);
       if (upsets(progress.fault))

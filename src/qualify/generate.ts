@@ -29,6 +29,8 @@ const FAULTS = { min: 2, max: 6 };
 /** Faults begin within this time. Those that last take up to `LASTS_MS`, which outlasts an election. */
 const BEGINS_MS = { min: 500, max: 20_000 };
 const LASTS_MS = { min: 500, max: 15_000 };
+/** By then the others have elected a leader. Upstream: raft.go, maxElectionTimeoutDefault. */
+const ELECTED_MS = 10_000;
 /** From the fault of one server to that of the next, if each gets one. */
 const TURN_MS = 4_000;
 
@@ -200,7 +202,7 @@ export function generateFaults(
     ],
     () => [
       crash({ kill: 'leader' }),
-      servers > 1 && { partition: 'isolate:leader', ...aimed(), for: lasting(cluster) },
+      servers > 1 && { partition: 'isolate:leader', ...aimed(), for: lasting(cluster, ELECTED_MS) },
       consumed.length > 0 && { consumerStepDown: true, stream: consumed, ...at() },
     ],
     () => [
@@ -346,6 +348,6 @@ function anyServer({ prng, servers }: Cluster): string {
   return prng.pick('server', slotsOf(servers));
 }
 
-function lasting({ prng }: Cluster): string {
-  return `${prng.between('lasts', LASTS_MS.min, LASTS_MS.max)}ms`;
+function lasting({ prng }: Cluster, leastMs = LASTS_MS.min): string {
+  return `${prng.between('lasts', leastMs, LASTS_MS.max)}ms`;
 }

@@ -106,16 +106,17 @@ export class Leftovers {
   get #unspent(): number {
     const { name, ledger, clients, origin, hasMarkers } = this.#stream;
     if (origin !== null || hasMarkers) return Infinity;
-    const { length: open } = ledger.messages.filter((message) => {
-      const { seq } = message;
-      return seq !== null && !clients.some((client) => client.isSpent?.(seq, message));
-    });
-    const unanswered = ledger.messages.filter(
-      (each) => each.seq === null && each.isRejected !== true,
-    );
-    // One that was stored has a sequence which no acknowledgement names.
-    const unnamed = this.#options.monitor.furthest(name).last - ledger.acknowledged.size;
-    return open + Math.min(unanswered.length, Math.max(0, unnamed));
+    const named = new Set<number>();
+    let [open, unanswered] = [0, 0];
+    for (const message of ledger.messages) {
+      const seq = this.#seen.seqOf(message);
+      if (seq !== null) named.add(seq);
+      if (seq === null) unanswered += Number(message.isRejected !== true);
+      else open += Number(!clients.some((client) => client.isSpent?.(seq, message)));
+    }
+    // One that was stored has a sequence which nothing names.
+    const unnamed = this.#options.monitor.furthest(name).last - named.size;
+    return open + Math.min(unanswered, Math.max(0, unnamed));
   }
 
   #uneven(): Obstacle | null {

@@ -92,10 +92,9 @@ export function removalsOf(
     fromSubjectMs: Infinity,
     inAnyOrderMs: Infinity,
   }));
-  // A message that was sent earlier than the one before it has waited, so it tells nothing.
-  const arrivalsMs = entries.map(({ sentMs }) => sentMs);
-  for (let at = arrivalsMs.length - 2; at >= 0; at--)
-    arrivalsMs[at] = Math.min(arrivalsMs[at]!, arrivalsMs[at + 1]!);
+  // A message that was sent earlier than the one before it has waited for that.
+  let latestMs = -Infinity;
+  const arrivalsMs = entries.map(({ sentMs }) => (latestMs = Math.max(latestMs, sentMs)));
   const goneBefore = new Map<number, number[]>();
   for (const [at, { mostMs }] of stays.entries()) {
     const by = Math.max(at + 1, countBelow(arrivalsMs, mostMs + 1));

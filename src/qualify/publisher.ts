@@ -107,9 +107,12 @@ export class Publisher {
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
     const pending = new Set<Promise<void>>();
     while (await passes((1_000 * perTick) / rate, signal)) {
-      for (let left = perTick; left > 0 && pending.size < PENDING_MAX; left--) {
+      const { ofLoad } = entrances;
+      // Any more would fill `pending` on the side without a leader, and so stop the other side too.
+      const count = ofLoad.length === 0 ? perTick : 1;
+      for (let left = count; left > 0 && pending.size < PENDING_MAX; left--) {
         const [subject, size] = [this.nextSubject(), this.#prng.pick('size', sizes)];
-        const through = entrances.forLoad(this.#published);
+        const through = ofLoad.length === 0 ? undefined : this.#prng.pick('entrance', ofLoad);
         const sent: Promise<void> = this.publish(subject, size, through).then(({ seq, sentMs }) => {
           if (seq !== null) this.loadStoredMs = sentMs;
           pending.delete(sent);
@@ -203,9 +206,11 @@ export class Publisher {
     return true;
   }
 
-  /** Whether the stream acknowledges a small message that is sent on this connection. */
+  /** Whether the stream acknowledges a small message on each subject that is sent on this connection. */
   async isReachedBy(connection: NatsConnection): Promise<boolean> {
-    return (await this.publish(this.#load.subjects[0]!, SIZE_MIN, connection)).seq !== null;
+    for (const subject of new Set(this.#load.subjects))
+      if ((await this.publish(subject, SIZE_MIN, connection)).seq === null) return false;
+    return true;
   }
 
   /** A limit for each subject never removes the only message of one, so its loss shows. */

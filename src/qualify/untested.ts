@@ -22,6 +22,8 @@ import { WORKLOADS } from './workloads/list.js';
 
 const NAMES_SHOWN = 3;
 
+/** A short one ends before that, so it leaves no two leaders with different logs. */
+const DEPOSING = 'an election during a freeze or partition';
 const FAULTS: readonly string[] = [
   'kill',
   'stop',
@@ -30,6 +32,7 @@ const FAULTS: readonly string[] = [
   'wipe',
   'freeze',
   'partition',
+  DEPOSING,
   'stepDown',
   'metaStepDown',
   'update',
@@ -100,6 +103,7 @@ export function untestedOf(
       ({ id, changedNothing }) =>
         changedNothing === true && !plan.isGenerated && planned.get(id)!.streams.includes(name),
     );
+    if (faults.some(({ deposed }) => deposed?.includes(name))) met.add(DEPOSING);
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const hasRemoved = (result?.removedByLimits ?? 0) > 0;

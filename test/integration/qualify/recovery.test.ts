@@ -35,6 +35,7 @@ const NOTHING = {
   held: new Map(),
   copies: [],
   removedMs: () => 0,
+  seqOf: ({ seq }: { seq: number | null }) => seq,
   isAcknowledged: () => false,
 } as unknown as Seen;
 
@@ -813,7 +814,12 @@ it.concurrent.each<[string, Json, Json, number, number, string | undefined]>([
     vi.spyOn(monitor, 'furthest').mockReturnValue(counts[0][1]);
     recovery.replicas.servers = ['n1', 'n2'];
     const removedMs = (seq: number): number => (seq === 2 ? goneMs : Infinity);
-    const seen = { held, copies: [{ server: 'n1', held }], removedMs } as unknown as Seen;
+    const seen = {
+      ...NOTHING,
+      held,
+      copies: [{ server: 'n1', held }],
+      removedMs,
+    } as unknown as Seen;
     expect((await recovery.replicas.cleanUp(seen, vi.fn()))?.symptom).toBe(symptom);
   },
 );

@@ -439,6 +439,13 @@ describe('a limit that acts later hides nothing', () => {
     expect(symptomsOf(check(published, end, { periods: old, watched }))).toEqual(symptoms);
   });
 
+  it('a message that a partition has held up makes no earlier one look older', () => {
+    const held = published.with(24, { ...published[24]!, sentMs: 0 });
+    const watched = seen([7.5, 1, 8], [8.5, 9, 9], [9.5, 9, 10]);
+    const copies = [holding(held, span(21, 30))];
+    expect(symptomsOf(check(held, copies, { periods, watched }))).toEqual(['lost']);
+  });
+
   it('a limit explains nothing before it was set', () => {
     const late = [period({}), { ...period({ max_msgs: 10 }), fromMs: 25 * SECOND }];
     const watched = seen([19.5, 11, 20], [20.5, 11, 21]);

@@ -67,6 +67,16 @@ it.each<[string, object[], Met[], string[]]>([
   expect(missesOf(...runOf(streams, faults))).toEqual(reasons);
 });
 
+it.each([
+  [[], true],
+  [['A'], false],
+])('a partition that has deposed the leaders of %j names the election: %s', (deposed, names) => {
+  const [plan, [fault]] = runOf([A], [[{ partition: 'isolate:leader' }, 'A']]);
+  const summary = { faults: [{ ...fault!, deposed }], streams: [], blocks: {} };
+  const topics = untestedOf(plan, summary, new Map()).get('A')!;
+  expect(topics.includes('an election during a freeze or partition')).toBe(names);
+});
+
 it('an update that changed nothing is named, also beside one that did', () => {
   const updates = [5, 9].map((limit): Met => [{ update: { max_msgs: limit } }, 'A']);
   const [plan, [first, second]] = runOf([A], updates);

@@ -68,6 +68,7 @@ onServers('the readings of a stream', () => {
         ),
       );
     expect([summary.verdict, serversOf(false).size, serversOf(true).size]).toEqual(['held', 3, 3]);
+    expect(summary.faults).toMatchObject([{ deposed: expect.any(Array) as unknown }]);
   });
 
   it('find a server whose clients do not reach a stream', async () => {
