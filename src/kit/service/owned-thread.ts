@@ -101,13 +101,15 @@ export class OwnedThread {
     let isInTime = true;
     this.#isEndedByUs ||= this.#reason === null;
     if (signal === 'SIGTERM') {
-      this.thaw();
       this.#order('stop');
+      this.thaw();
       isInTime = await settlesWithin(withinMs, this.gone);
     }
-    // Its processes stop now, and are killed once the thread can start no more.
+    // The search for its processes takes milliseconds, in which the thread must not work.
+    const terminated = this.#worker.terminate();
+    // They stop now, and are killed once the thread can start no more.
     this.#tree.freeze();
-    await this.#worker.terminate();
+    await terminated;
     await this.gone;
     if (!isInTime) return 'killed';
     return this.#code === 0 ? 'clean' : 'failed';

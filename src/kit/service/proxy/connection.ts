@@ -5,6 +5,7 @@ import { matches } from '../../../verify/selection.js';
 import { admit, secretsIn, type User } from './admission.js';
 import { DelayLine } from './delay-line.js';
 import { FrameReader, type ControlFrame, type Frame, type MessageFrame } from './protocol.js';
+import { setBounded } from './traffic.js';
 
 export interface ConnectionObserver {
   /** Returns whether the message passes. */
@@ -24,6 +25,8 @@ export class Connection implements Tap {
   readonly back: Transform;
   /** The subjects of the client's subscriptions, by their ids. */
   readonly subscriptions = new Map<string, string>();
+  /** The same for those that the server is to end after a number of messages. */
+  readonly #ending = new Map<string, string>();
   readonly #observer: ConnectionObserver;
   readonly #user: User | null;
   readonly #sent = new FrameReader();
@@ -80,7 +83,8 @@ export class Connection implements Tap {
    * @param body  null: "no responders"
    */
   respond(reply: string, body: string | null): boolean {
-    const [sid] = [...this.subscriptions].find(([, subject]) => matches(subject, reply)) ?? [];
+    const [sid] =
+      [...this.subscriptions, ...this.#ending].find(([, subject]) => matches(subject, reply)) ?? [];
     if (sid === undefined || !this.#isOpen || this.back.writableEnded) return false;
     const { length } = NO_RESPONDERS;
     this.back.push(
@@ -104,11 +108,18 @@ export class Connection implements Tap {
     return frame.bytes;
   }
 
+  #unsubscribe(sid: string, isLater: boolean): void {
+    const subject = this.subscriptions.get(sid);
+    this.subscriptions.delete(sid);
+    if (isLater && subject !== undefined) setBounded(this.#ending, sid, subject);
+    else this.#ending.delete(sid);
+  }
+
   #inspectControl({ operation, args, bytes }: ControlFrame): Buffer {
     const [first = ''] = args;
     if (operation === 'SUB') this.subscriptions.set(args.at(-1) ?? '', first);
     if (operation === 'SUB' && args.length === 3) this.#observer.onQueueGroup(first, args[1]!);
-    if (operation === 'UNSUB') this.subscriptions.delete(first);
+    if (operation === 'UNSUB') this.#unsubscribe(first, args.length > 1);
     if (operation === '-ERR' && /authorization/i.test(first)) this.#observer.onLoginRefused();
     if (operation !== 'CONNECT') return bytes;
     const line = bytes.toString();

@@ -1,6 +1,7 @@
 /** The points at moments within a handler. */
 import { maxOf, minOf } from '../../../base/collections.js';
 import type { Prng } from '../../../base/prng.js';
+import { sourceKey } from '../proxy/in-hand.js';
 import { HTTP, inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { KnownService } from './baseline.js';
 import { unevenBatches, type Batch } from './batches.js';
@@ -105,7 +106,10 @@ function batchGoals(
   delays: Delays,
 ): Goal[] {
   const { name, steps } = service;
-  const isCumulative = steps.filter(({ handling }) => handling).length < inputsIn(steps).length;
+  const isCumulative = ({ last }: Batch): boolean => {
+    const own = steps.filter((step) => sourceKey(step) === sourceKey(last));
+    return own.filter(({ handling }) => handling).length < inputsIn(own).length;
+  };
   const goalsIn = ({ last, heldMs }: Batch, size: string, all: number[][]): Goal[] => {
     const point = { service: name, ...placeOf(last, sites), hold: 0 };
     const of = `a ${size} batch of ${point.subject ?? point.stream ?? ''}`;
@@ -122,7 +126,7 @@ function batchGoals(
     const atEnd = waitMs > quick.heldMs ? ofQuick.map((each) => each.map((ms) => waitMs + ms)) : [];
     return [
       ...goalsIn(slow, sizeOf(slow), [...delays(slow.heldMs), ...atEnd]),
-      ...(isCumulative ? goalsIn(quick, sizeOf(quick), ofQuick) : []),
+      ...(isCumulative(quick) ? goalsIn(quick, sizeOf(quick), ofQuick) : []),
     ];
   });
 }

@@ -122,7 +122,10 @@ export function wasAway(
   const seen = `${counted(closed, 'connection')} closed, and the port refused new ones for ${length}`;
   const text = `${seen}, which ${counted(messages, 'message')} met`;
   // Before its first message a service need not have a connection.
-  if (!isBeforeWork(point)) return proved(text, closed > 0 ? [longer] : [longer, idle]);
+  if (!isBeforeWork(point))
+    return closed > 0
+      ? { ...proved(text, [longer]), tested: [idle] }
+      : proved(text, [longer, idle]);
   const first = `an outage of ${listed(names)} at the first message of ${point.service ?? 'a service'}`;
   return proved(text, messages > 0 ? [longer] : [longer, first]);
 }

@@ -48,6 +48,9 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
   const isDirect = inputsIn(parts.traffic.steps).some(
     (step) => step.service === service.name && parts.traffic.sends.includes(step.subject),
   );
+  const isOnlyService = on.services.every(({ group }) => group === service.group);
+  /** Those of the messages that went astray which may have reached it after all. */
+  let unsure = 0;
   const send = async (): Promise<void> => {
     const atMs = Date.now();
     const { isKept, sources } = await rules;
@@ -61,9 +64,11 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
         counts.gapMs = maxOf([counts.gapMs, ...latest.map(({ atMs }) => Date.now() - atMs)]);
       if (isDue && sent === null) counts.lacking++;
       if (sent === null) continue;
-      // A request has no stream that would tell whose it is.
       const isOwn = sources.some((fits) => fits(sent.destination));
-      counts[isOwn && (isDirect || sent.destination !== null) ? 'sent' : 'astray']++;
+      // A request has no stream that would tell whose it is.
+      const isSure = sent.destination === null ? isOwn && isOnlyService : isOwn || isDirect;
+      counts[isSure && isOwn ? 'sent' : 'astray']++;
+      unsure += Number(!isSure);
       for (const each of latest) if (each.fits(sent.destination)) each.atMs = Date.now();
     }
   };
@@ -74,8 +79,8 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
   const hasReceived = inputsIn(during).some((step) => step.service === service.name);
   const isStoredForIt = ({ kind, stream, subject }: Step): boolean =>
     kind === 'publishAck' && sources.some((fits) => fits({ stream: stream!, subject }));
-  if (!isDirect && (hasReceived || during.some(isStoredForIt)))
-    [counts.sent, counts.astray] = [counts.sent + counts.astray, 0];
+  if (hasReceived || during.some(isStoredForIt))
+    [counts.sent, counts.astray] = [counts.sent + unsure, counts.astray - unsure];
   const mayBePassedBy = !hasReceived && siblingsOf(service, on.services).length > 0;
   return { ...ended, ...counts, mayBePassedBy };
 }

@@ -20,6 +20,15 @@ function send(chunks: readonly string[], { there } = open()): Promise<string> {
 const frame = (line: string, body: string): string => `${line} ${body.length}\r\n${body}\r\n`;
 
 describe('a client connection', () => {
+  it.each([
+    ['UNSUB 1 1', true],
+    ['UNSUB 1', false],
+  ])('can get a response on an inbox after %s: %s', (line, does) => {
+    const connection = open();
+    connection.there.write(`SUB _INBOX.a 1\r\n${line}\r\n`);
+    expect(connection.respond('_INBOX.a', null)).toBe(does);
+  });
+
   it('gets the credentials of the test if it has none, and nothing else changes', async () => {
     const rest = `PING\r\n${frame('PUB a', 'CONNECT {"a":"b"}')}`;
     const sent = `CONNECT {"jwt":null,"user":""}\r\n${rest}`;
