@@ -11,6 +11,11 @@ interface Miss {
   readonly text: string;
 }
 
+const WHY_MISSED: Partial<Record<FaultOutcome['kind'], string>> = {
+  stepDown: 'one replica cannot step down',
+  killAll: 'every server with a copy was down already',
+};
+
 /** Why the faults do not allow a pass. */
 export function missesOf(plan: StreamsPlan, faults: readonly FaultOutcome[]): Reason[] {
   const failed = faults.filter(({ status }) => status !== 'installed').map(failureOf);
@@ -60,9 +65,8 @@ function missedBy({ faults }: StreamsPlan, fault: FaultOutcome): Miss[] {
   const names = listed(missed);
   if (missed.length === 0 || kind === 'update' || kind === 'consumerStepDown') return [];
   const why =
-    kind === 'stepDown'
-      ? 'one replica cannot step down'
-      : `no copy was on ${server ?? links!}; name the server by its role, such as leader`;
+    WHY_MISSED[kind] ??
+    `no copy was on ${server ?? links!}; name the server by its role, such as leader`;
   return [{ streams: missed, text: `${kind} (${id}) missed ${names}: ${why}` }];
 }
 

@@ -31,9 +31,10 @@ export class Entrances implements AsyncDisposable {
     return new Map([...this.#clients].map(([server, { connection }]) => [server, connection]));
   }
 
-  /** Those that share the load now. None: it takes the usual way. */
-  get ofLoad(): NatsConnection[] {
-    return this.#disturbances.partitions.size === 0 ? [] : [...this.connections.values()];
+  /** Those that share the load now. Undefined stands for the run's own connection. */
+  get ofLoad(): (NatsConnection | undefined)[] {
+    const isShared = this.#disturbances.partitions.size > 0 && this.#clients.size > 0;
+    return isShared ? [...this.connections.values()] : [undefined];
   }
 
   [Symbol.asyncDispose](): Promise<void> {

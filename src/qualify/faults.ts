@@ -45,7 +45,7 @@ export interface FaultOutcome {
   /** The streams that it met: those with a copy where it struck, or those that it changed. */
   met: readonly string[];
   reason: string | null;
-  /** For a freeze or a partition: the streams that had another leader by its end. */
+  /** For a freeze or a partition: the streams whose leader it cut off until they had another. */
   deposed?: readonly string[];
   /** An update whose streams had these values already. */
   changedNothing?: boolean;
@@ -73,6 +73,10 @@ interface Progress extends Followed {
   readonly changed: Set<string>;
   /** By stream: the servers with a copy just before the latest attempt. */
   holders: ReadonlyMap<string, readonly string[]>;
+  /** The servers whose process had not ended just before the latest attempt. */
+  living: readonly string[];
+  /** Those that its freeze or partition has left without a majority, and that have not ended since. */
+  cutOff: readonly string[];
   /** By server: its roles just before the latest attempt. */
   roles: ReadonlyMap<string, FaultOutcome['roles']>;
 }
@@ -155,7 +159,7 @@ export class FaultSchedule {
 
   async #inject(progress: Progress): Promise<void> {
     const { fault, outcome } = progress;
-    const { monitor, onError } = this.#options;
+    const { bed, monitor, onError } = this.#options;
     // An update moves no leader, and a fault just after it has to meet the work that it began.
     let isUrgent = this.#followsUpdateAtOnce(fault);
     const look = async (): Promise<void> => {
@@ -163,6 +167,9 @@ export class FaultSchedule {
       isUrgent = false;
       progress.roles = this.#currentRoles();
       progress.holders = this.#currentHolders();
+      progress.living = bed.servers.servers.flatMap((each) =>
+        each.isUp || each.isFrozen ? each.name : [],
+      );
     };
     if (this.#lacksReplicas(fault) && !this.#awaitsScaling(fault)) {
       outcome.reason = NO_REPLICAS;
@@ -234,7 +241,7 @@ export class FaultSchedule {
   }
 
   #metBy(
-    { fault, holders, changed }: Progress,
+    { fault, holders, living, changed }: Progress,
     { slot, links }: Omit<FaultEvent, 'atMs'>,
   ): string[] {
     const { bed, streams } = this.#options;
@@ -249,7 +256,9 @@ export class FaultSchedule {
       );
     }
     const names = [...streams.keys()];
-    if (action.kind === 'killAll' || action.kind === 'metaStepDown') return names;
+    if (action.kind === 'metaStepDown') return names;
+    if (action.kind === 'killAll')
+      return names.filter((name) => holders.get(name)!.some((each) => living.includes(each)));
     const slots = links === undefined ? [slot!] : [...links.outvoted, ...links.hindered];
     // Some shapes cut links and leave every server with a majority.
     if (slots.length === 0) return names.filter(isReplicated);
@@ -258,11 +267,14 @@ export class FaultSchedule {
     );
   }
 
-  #deposedBy({ outcome, roles }: Progress): string[] {
-    return outcome.met.filter((name) => {
-      const [before] = [...roles].find(([, own]) => own[name] === 'leader') ?? [];
-      return before !== undefined && (this.#options.monitor.leaderOf(name) ?? before) !== before;
-    });
+  #deposedBy({ roles, cutOff }: Progress): string[] {
+    return cutOff.flatMap((server) =>
+      Object.entries(roles.get(server) ?? {}).flatMap(([name, role]) =>
+        role === 'leader' && !cutOff.includes(this.#options.monitor.leaderOf(name) ?? server)
+          ? name
+          : [],
+      ),
+    );
   }
 
   #record(event: ClusterEvent): void {
@@ -272,6 +284,8 @@ export class FaultSchedule {
     if (event.kind !== 'exit') return;
     const server = bed.serverOf(event.slot);
     disturbances.exit(server, Date.now());
+    for (const progress of this.#progress.values())
+      progress.cutOff = progress.cutOff.filter((each) => each !== server);
     monitor.erased(server, 'memory');
     const { kind } = this.#progress.get(event.by!)!.outcome;
     if (kind !== 'stop' && kind !== 'upgrade') monitor.erased(server, 'buffer');
@@ -298,6 +312,9 @@ export class FaultSchedule {
       progress.atMs = atMs;
       const fromMs = Date.now() - (this.#now() - atMs);
       if (holds) disturbances.hold(id, fromMs);
+      progress.cutOff = (links?.outvoted ?? (slot === null ? [] : [slot])).map((each) =>
+        bed.serverOf(each),
+      );
       if (outcome.kind === 'partition') disturbances.partitions.add(id);
       if (upsets(progress.fault))
         disturbances.upset(id, fromMs, holds || factsOf(outcome.kind).ends !== undefined);
@@ -358,6 +375,8 @@ function progressOf(fault: StreamFaultPlan): Progress {
     updated: new Set(),
     changed: new Set(),
     holders: new Map(),
+    living: [],
+    cutOff: [],
     roles: new Map(),
   };
 }

@@ -1,5 +1,6 @@
 /** Publishes unique messages to one stream. No message is ever sent a second time. */
 import type { NatsConnection } from 'nats';
+import { getOrInsert } from '../base/collections.js';
 import { attempt, toErrorData } from '../base/errors.js';
 import type { Prng } from '../base/prng.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
@@ -21,7 +22,7 @@ import type { Load } from './plan.js';
 
 const ANSWER_WITHIN_MS = 5_000;
 const TICK_MIN_MS = 20;
-/** While this many messages wait for a response, new ones are left out. */
+/** While this many messages wait for a response on a connection, it gets no new ones. */
 const PENDING_MAX = 256;
 /** One message in this many gets a subject of its own. */
 const UNIQUE_EVERY = 5;
@@ -105,23 +106,24 @@ export class Publisher {
   async run(entrances: Entrances, signal: AbortSignal, onStarted: () => void): Promise<void> {
     const { rate, sizes } = this.#load;
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
-    const pending = new Set<Promise<void>>();
+    const pending = new Map<NatsConnection | undefined, Set<Promise<void>>>();
+    const pendingOn = (way?: NatsConnection) => getOrInsert(pending, way, () => new Set());
     while (await passes((1_000 * perTick) / rate, signal)) {
       const { ofLoad } = entrances;
-      // Any more would fill `pending` on the side without a leader, and so stop the other side too.
-      const count = ofLoad.length === 0 ? perTick : 1;
-      for (let left = count; left > 0 && pending.size < PENDING_MAX; left--) {
+      for (let left = perTick; left > 0; left--) {
+        const ways = ofLoad.filter((each) => pendingOn(each).size < PENDING_MAX);
+        if (ways.length === 0) break;
         const [subject, size] = [this.nextSubject(), this.#prng.pick('size', sizes)];
-        const through = ofLoad.length === 0 ? undefined : this.#prng.pick('entrance', ofLoad);
-        const sent: Promise<void> = this.publish(subject, size, through).then(({ seq, sentMs }) => {
-          if (seq !== null) this.loadStoredMs = sentMs;
-          pending.delete(sent);
+        const way = ways.length === 1 ? ways[0] : this.#prng.pick('entrance', ways);
+        const sent: Promise<void> = this.publish(subject, size, way).then(({ seq, sentMs }) => {
+          if (seq !== null) this.loadStoredMs = Math.max(this.loadStoredMs ?? 0, sentMs);
+          pendingOn(way).delete(sent);
           onStarted();
         });
-        pending.add(sent);
+        pendingOn(way).add(sent);
       }
     }
-    await Promise.all(pending);
+    await Promise.all([...pending.values()].flatMap((own) => [...own]));
   }
 
   /**

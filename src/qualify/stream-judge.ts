@@ -124,11 +124,12 @@ export class StreamJudge {
     const takesLoad = !this.#earlier.some((each) => each.symptom && each.parts?.includes('load'));
     if (takesLoad) {
       const load = nth === SERIES_READING ? this.#recovery.series() : this.#recovery.sample();
-      this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
+      const isTaken = this.#passed(await load);
+      this.#owesSeries = isTaken && nth < SERIES_READING;
+      if (isTaken && nth === SERIES_READING)
+        this.#passed(await this.#recovery.everyEntrance(this.#options.entrances));
     }
     if (nth === 1) await this.#step();
-    if (nth === 1 && this.#owesSeries)
-      this.#passed(await this.#recovery.everyEntrance(this.#options.entrances));
     const stalled = this.#stalls.flatMap(({ parts = [] }) => parts);
     if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
     this.#isOpen = this.#passed(await this.#recovery.mark());

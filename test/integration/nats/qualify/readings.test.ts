@@ -68,7 +68,17 @@ onServers('the readings of a stream', () => {
         ),
       );
     expect([summary.verdict, serversOf(false).size, serversOf(true).size]).toEqual(['held', 3, 3]);
-    expect(summary.faults).toMatchObject([{ deposed: expect.any(Array) as unknown }]);
+  });
+
+  it('follow an election, if a freeze has struck the leader and outlasted that', async () => {
+    const { summary } = await runHarmed({
+      streams: [{ config: { name: 'S', num_replicas: 3 } }],
+      faults: [
+        { id: 'follower', freeze: 'follower', at: '100ms', for: '1s' },
+        { freeze: 'leader', after: 'follower', delay: '2s', for: '30s' },
+      ],
+    });
+    expect(summary.faults.map(({ deposed }) => deposed)).toEqual([[], ['S']]);
   });
 
   it('find a server whose clients do not reach a stream', async () => {
