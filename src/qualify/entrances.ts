@@ -2,11 +2,12 @@
  * A connection to each server, which never moves to another. The run's own connection has one
  * server at a time, so it would write on only one side of a partition, and try no other's routes.
  */
-import type { NatsConnection } from 'nats';
 import { disposeAll } from '../io/closing.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { Testbed } from '../testbed/testbed.js';
 import type { Disturbances } from './disturbances.js';
+
+export type Entrance = JetStreamAdmin['connection'];
 
 export class Entrances implements AsyncDisposable {
   readonly #clients = new Map<string, JetStreamAdmin>();
@@ -27,12 +28,12 @@ export class Entrances implements AsyncDisposable {
   }
 
   /** By server. */
-  get connections(): Map<string, NatsConnection> {
+  get connections(): Map<string, Entrance> {
     return new Map([...this.#clients].map(([server, { connection }]) => [server, connection]));
   }
 
   /** Those that share the load now. Undefined stands for the run's own connection. */
-  get ofLoad(): (NatsConnection | undefined)[] {
+  get ofLoad(): (Entrance | undefined)[] {
     const isShared = this.#disturbances.partitions.size > 0 && this.#clients.size > 0;
     return isShared ? [...this.connections.values()] : [undefined];
   }

@@ -1,5 +1,4 @@
 /** Publishes unique messages to one stream. No message is ever sent a second time. */
-import type { NatsConnection } from 'nats';
 import { getOrInsert } from '../base/collections.js';
 import { attempt, toErrorData } from '../base/errors.js';
 import type { Prng } from '../base/prng.js';
@@ -8,7 +7,7 @@ import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
-import type { Entrances } from './entrances.js';
+import type { Entrance, Entrances } from './entrances.js';
 import { filled, FULL_REFUSAL } from './config.js';
 import {
   headerBytesOf,
@@ -106,8 +105,8 @@ export class Publisher {
   async run(entrances: Entrances, signal: AbortSignal, onStarted: () => void): Promise<void> {
     const { rate, sizes } = this.#load;
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
-    const pending = new Map<NatsConnection | undefined, Set<Promise<void>>>();
-    const pendingOn = (way?: NatsConnection) => getOrInsert(pending, way, () => new Set());
+    const pending = new Map<Entrance | undefined, Set<Promise<void>>>();
+    const pendingOn = (way?: Entrance) => getOrInsert(pending, way, () => new Set());
     while (await passes((1_000 * perTick) / rate, signal)) {
       const { ofLoad } = entrances;
       for (let left = perTick; left > 0; left--) {
@@ -209,7 +208,7 @@ export class Publisher {
   }
 
   /** Whether the stream acknowledges a small message on each subject that is sent on this connection. */
-  async isReachedBy(connection: NatsConnection): Promise<boolean> {
+  async isReachedBy(connection: Entrance): Promise<boolean> {
     for (const subject of new Set(this.#load.subjects))
       if ((await this.publish(subject, SIZE_MIN, connection)).seq === null) return false;
     return true;
