@@ -22,8 +22,6 @@ import { WORKLOADS } from './workloads/list.js';
 
 const NAMES_SHOWN = 3;
 
-/** A short one ends before that, so it leaves no two leaders with different logs. */
-const DEPOSING = 'an election during a freeze or partition';
 const FAULTS: readonly string[] = [
   'kill',
   'stop',
@@ -32,7 +30,6 @@ const FAULTS: readonly string[] = [
   'wipe',
   'freeze',
   'partition',
-  DEPOSING,
   'stepDown',
   'metaStepDown',
   'update',
@@ -42,6 +39,7 @@ const FAULTS: readonly string[] = [
   'truncate',
   'consumerStepDown',
 ];
+const DEPOSING = 'two leaders at once';
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
 const SKIPPED = 'skips by consumers';
@@ -54,6 +52,7 @@ const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
+  [DEPOSING, ' (no freeze or partition cut a leader off until another was elected)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],
@@ -103,7 +102,7 @@ export function untestedOf(
       ({ id, changedNothing }) =>
         changedNothing === true && !plan.isGenerated && planned.get(id)!.streams.includes(name),
     );
-    if (faults.some(({ deposed }) => deposed?.includes(name))) met.add(DEPOSING);
+    const wasDeposed = faults.some(({ deposed }) => deposed?.includes(name));
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const hasRemoved = (result?.removedByLimits ?? 0) > 0;
@@ -113,6 +112,7 @@ export function untestedOf(
       ...FAULTS.filter((fault) => !met.has(fault)),
       ...idle.map(({ id }) => `the update ${id} (it changed nothing)`),
       isAlone && SINGLE_REPLICA,
+      replicasOf(config) > 1 && !wasDeposed && DEPOSING,
       ...(noted.get(name) ?? []),
       (result?.servers.length ?? 0) === 0 && SKIPPABLE.content,
       (isQueue(config) || result?.matched === 0) &&
@@ -201,7 +201,10 @@ export function untestedTexts(untested: Untested): string[] {
 function groupsOf(untested: Untested): { topics: string[]; streams: string[] }[] {
   const streamsOf = new Map<string, string[]>();
   for (const [stream, topics] of untested) {
-    for (const topic of topics) getOrInsert(streamsOf, topic, () => []).push(stream);
+    // Without either fault, that goes without saying.
+    const isImplied = topics.includes('freeze') && topics.includes('partition');
+    for (const topic of topics.filter((each) => each !== DEPOSING || !isImplied))
+      getOrInsert(streamsOf, topic, () => []).push(stream);
   }
   const groups = new Map<string, { topics: string[]; streams: string[] }>();
   for (const [topic, streams] of streamsOf) {

@@ -367,7 +367,7 @@ export class Service implements AsyncDisposable {
     const { awaited, mayRetryUnseen, mayRetryDependency } = running;
     if (hasConnected && this.server() === null) return { seen: `not connected, ${this.#tail}` };
     if (mayRetryUnseen) return { seen: 'it has just reconnected, and may retry what was lost' };
-    if (mayRetryDependency) return { seen: 'a dependency has just failed it, and it may retry' };
+    if (mayRetryDependency) return { seen: 'a dependency has just failed, and it may retry' };
     return awaited === null ? MET : { seen: `no response to ${plain(awaited)}` };
   }
 

@@ -73,8 +73,8 @@ it.each([
 ])('a partition that has deposed the leaders of %j names the election: %s', (deposed, names) => {
   const [plan, [fault]] = runOf([A], [[{ partition: 'isolate:leader' }, 'A']]);
   const summary = { faults: [{ ...fault!, deposed }], streams: [], blocks: {} };
-  const topics = untestedOf(plan, summary, new Map()).get('A')!;
-  expect(topics.includes('an election during a freeze or partition')).toBe(names);
+  const texts = untestedTexts(untestedOf(plan, summary, new Map()));
+  expect(texts.some((text) => text.startsWith('two leaders at once (no freeze'))).toBe(names);
 });
 
 it('an update that changed nothing is named, also beside one that did', () => {

@@ -60,7 +60,7 @@ export function stopped(stop: Stop | Shutdown, on: Injection): Proof {
     return metMessages(
       proof,
       stop,
-      `${on.service.group}${on.point.at === 'idle' ? '' : ' in a handler'}`,
+      `${on.service.group}${on.point.at === 'idle' ? ' while idle' : ' in a handler'}`,
     );
   const { consumers, served } = stop;
   if (consumers.length === 0) return proof;
