@@ -124,6 +124,7 @@ describe('not tested', () => {
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
       'faults other than kill, killAll and freeze',
       'message ids, removals by clients and changes of consumers',
+      'two leaders at once of A (no freeze or partition cut a leader off until another was elected)',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
