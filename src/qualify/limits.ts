@@ -63,6 +63,8 @@ export interface Removal {
   asOldestMs: number;
   /** As the oldest message of its subject. */
   fromSubjectMs: number;
+  /** The position of the first message that can have caused that. */
+  replacedBy: number;
   /** While older messages stay. */
   inAnyOrderMs: number;
 }
@@ -90,6 +92,7 @@ export function removalsOf(
   const removals = entries.map(() => ({
     asOldestMs: Infinity,
     fromSubjectMs: Infinity,
+    replacedBy: Infinity,
     inAnyOrderMs: Infinity,
   }));
   // A message that was sent earlier than the one before it has waited for that.
@@ -122,7 +125,7 @@ export function removalsOf(
   }));
   for (const [nth, period] of periods.entries()) {
     const { facts } = period;
-    const note = (way: keyof Removal, at: number, dueMs: number): void => {
+    const note = (way: Exclude<keyof Removal, 'replacedBy'>, at: number, dueMs: number): void => {
       removals[at]![way] = Math.min(removals[at]![way], appliedFromMs(period, dueMs));
     };
     if (facts.maxAgeMs > 0) {
@@ -146,6 +149,7 @@ export function removalsOf(
       // A replica that catches up stores what has expired, and then applies this limit to it.
       const goneMs = arrivalsMs[by]! <= pushesUntilMs ? 0 : removals[at]!.asOldestMs;
       note('fromSubjectMs', at, Math.max(arrivalsMs[by]!, goneMs));
+      removals[at]!.replacedBy = Math.min(removals[at]!.replacedBy, by);
     }
   }
   return removals;

@@ -46,6 +46,9 @@ export interface Fates {
   readonly shortfall: (Pick<Sighting, 'first' | 'last'> & { readonly count: number }) | null;
 }
 
+/** A follower that catches up may have the removals of a leader whose progress no poll has shown yet. */
+const SEEN_WITHIN_MS = 2_000;
+
 export class Losses {
   readonly #entries: readonly Placed[];
   readonly #seqs: readonly number[];
@@ -55,6 +58,9 @@ export class Losses {
   readonly #limitsSubjects: boolean;
   /** For each entry: whether the mirror may never have got it. */
   readonly #isOvertaken: readonly boolean[];
+
+  /** For each entry of a mirror: until when no replica was seen to have come to it. 0: not known. */
+  readonly #awaitedMs: readonly number[];
 
   /** @param entries  in rising order of sequence */
   constructor(entries: readonly Placed[], history: History, copies: readonly Copy[]) {
@@ -73,6 +79,8 @@ export class Losses {
       removal.inAnyOrderMs = Math.min(removal.inAnyOrderMs, releasesMs[at]!);
     this.#limitsSubjects = history.periods.some(({ facts }) => facts.maxPerSubject > 0);
     this.#isOvertaken = overtaken(seqs, history, copies);
+    const passedMs = history.origin === null ? [] : passedAt(seqs, history.watched.sightings);
+    this.#awaitedMs = passedMs.map((atMs) => (atMs === Infinity ? 0 : atMs - SEEN_WITHIN_MS));
   }
 
   readonly removedMs = (seq: number): number => {
@@ -142,8 +150,10 @@ export class Losses {
   #required({ from, to }: Window, atMs: number): number {
     let count = 0;
     for (let at = from; at < to; at++) {
-      const { fromSubjectMs, inAnyOrderMs } = this.#removals[at]!;
-      const isDue = Math.min(fromSubjectMs, inAnyOrderMs) > atMs && this.#isOvertaken[at] !== true;
+      const { fromSubjectMs, replacedBy, inAnyOrderMs } = this.#removals[at]!;
+      // A mirror that stands still replaces nothing, whatever its origin gets.
+      const replacedMs = Math.max(fromSubjectMs, this.#awaitedMs[replacedBy] ?? 0);
+      const isDue = Math.min(replacedMs, inAnyOrderMs) > atMs && this.#isOvertaken[at] !== true;
       const { seq, message } = this.#entries[at]!;
       // A replica counts its markers as messages.
       if (isDue && (message !== null || (this.#markersUntilMs.get(seq) ?? 0) > atMs)) count++;
