@@ -13,6 +13,7 @@ import { MARKER_HEADER } from '../../../src/qualify/ledger.js';
 import type { ReadCopy } from '../../../src/qualify/leftovers.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
+import { Room } from '../../../src/qualify/room.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import { weightsIn } from '../../../src/qualify/weights.js';
@@ -943,4 +944,10 @@ it('a message that the leader keeps does not hide those that a follower keeps', 
   const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
   const found = await recovery.replicas.cleanUp({ ...NOTHING, held }, vi.fn());
   expect(found).toMatchObject({ symptom: 'lingering', amount: 9, parts: ['replicas'] });
+});
+
+it('a stream has to take the sizes that an update has allowed', async () => {
+  const { stream, monitor } = await afterFaults({ max_msg_size: 200 });
+  await stream.update({ max_msg_size: 8_192 }, monitor);
+  expect(new Room(stream).sizeMax).toBe(8_192);
 });

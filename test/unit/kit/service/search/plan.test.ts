@@ -1014,3 +1014,11 @@ it('an outage that no work followed comes before all work, if none can be held b
   const faults = [attempts.next(), attempts.next(run), attempts.next(run)];
   expect(faults.map(({ value }) => value?.point.at)).toEqual(['publish', 'ready', undefined]);
 });
+
+it('an outage that used up the only message of a service is tried without that', () => {
+  const point = { fault: 'dependencyOutage', service: 'shop', at: 'ready', hold: 2 } as const;
+  const attempts = attemptsAt({ point, goal: { points: [point] } }, baselineOf([]), true);
+  const run = { failure: null, proof: missed('noLaterWork', ''), trial: { elapsedMs: 1 } } as never;
+  const faults = [attempts.next(), attempts.next(run), attempts.next(run)];
+  expect(faults.map(({ value }) => value && (value.point.hold ?? 0))).toEqual([2, 0, undefined]);
+});
