@@ -155,7 +155,7 @@ export function removalsOf(
   return removals;
 }
 
-/** The earliest time from `dueMs` on at which a server can have applied its limits. Infinite: there is none. */
+/** When a server can first have applied these limits, not before `dueMs`. Infinite: never. */
 export function appliedFromMs(period: LimitPeriod, dueMs: number): number {
   if (dueMs > period.untilMs) return Infinity;
   return lapseAt(period, dueMs)?.untilMs ?? Math.max(dueMs, period.fromMs);

@@ -55,7 +55,7 @@ export class ClusterMonitor {
   }
 
   get answersEverywhere(): boolean {
-    return this.#views.size === this.#servers.length;
+    return this.silent.length === 0;
   }
 
   /** When all servers that did not answer were last seen down or frozen; null: one of them may run. */

@@ -174,7 +174,7 @@ function kindGoals(
   const needing = handlers.filter(({ first }) => first.own.length > 0);
   return needing.flatMap(({ source, first, typical }, place) => {
     const number = numberOf(first.step) ?? sentByTest;
-    // What another service passes on has no number, so its first one stands for the test's first.
+    // A message from another service has no number in the test. The first such message counts as 1.
     const setUpAt = numberOf(first.step) ?? (place === 0 ? 1 : sentByTest);
     const isLater = place > 0 || number > 1;
     const holds = (from: number): Pick<Point, 'hold'> =>

@@ -49,7 +49,7 @@ function amidSlowHandlers({ name, steps }: KnownService, baseline: Baseline): Go
   return [...groupBy(inputs, sourceKey)].flatMap(([source, own]) => {
     // If one ack covers several messages, work does not begin with each.
     if (!own.every((step) => workMs.has(deliveryKey(step)))) return [];
-    // What another service passes on has no number, so all messages after the test's first one wait.
+    // A message from another service has no number in the test, so it counts as 1.
     const numberAt = (step: TimedStep): number => numberOf(step) ?? 1;
     const slow = own.filter(
       (step) => workMs.get(deliveryKey(step))! >= SLOW_MS && numberAt(step) + 1 < sentByTest,
