@@ -12,7 +12,7 @@ import { compareReplicas, type ReplicasRequest } from '../../../../src/verify/re
 import { verifyReplicas } from '../../../../src/verify/replicas/verify-replicas.js';
 import { blockOf, shapeOf } from '../../../support/docs/blocks.js';
 import { Client, hasher, onServer } from '../../../support/nats/server.js';
-import { flipBit, startCluster } from '../../../support/verify/cluster.js';
+import { flipBit, reachedEverywhere, startCluster } from '../../../support/verify/cluster.js';
 import { addMirror, verify } from '../../../support/verify/mirrors.js';
 
 const MESSAGES = 2_000;
@@ -51,6 +51,7 @@ onServer('replicas: three servers', () => {
     await Promise.all(Array.from({ length: MESSAGES - 1 }, (_, at) => publish(at + 2)));
     await client.deleteMessages('ORDERS', 7, 8, 1_500);
     await addMirror(client, 'MR', 'ORDERS', { num_replicas: 3 });
+    for (const stream of ['ORDERS', 'MR']) await reachedEverywhere(cluster, stream, MESSAGES);
   });
   afterAll(async () => {
     await access[Symbol.asyncDispose]();

@@ -8,7 +8,8 @@ import { findServer } from '../../../../src/nats/servers/binary.js';
 import { resolveSettings, type Settings } from '../../../../src/nats/connect/settings.js';
 import { countReplicas } from '../../../../src/verify/replicas/ask-counts.js';
 import { Client, onServer } from '../../../support/nats/server.js';
-import { addMirror, reached, verify } from '../../../support/verify/mirrors.js';
+import { reachedEverywhere } from '../../../support/verify/cluster.js';
+import { addMirror, verify } from '../../../support/verify/mirrors.js';
 
 const CONFIG = `
   accounts {
@@ -27,6 +28,7 @@ onServer('verify --sys-context', () => {
     await client.addStream('ORDERS', { num_replicas: 3 });
     await client.publish('ORDERS', 20, () => 'orders.a');
     await addMirror(client, 'MIRROR', 'ORDERS', { num_replicas: 3 });
+    for (const stream of ['ORDERS', 'MIRROR']) await reachedEverywhere(cluster, stream, 20);
     const of = (user: string): Settings => {
       const password = new Secret(`of-${user}`);
       return resolveSettings({ servers: [server!.url], user, password }, {});
@@ -54,7 +56,7 @@ onServer('verify --sys-context', () => {
     await client.addStream('WORK', { num_replicas: 3, retention: 'workqueue' });
     await client.publish('WORK', 1, () => 'work.a');
     for (let seq = 2; seq <= 300; seq++) client.connection.publish('work.a', `order ${seq}.`);
-    await reached(client, 'WORK', 300);
+    await reachedEverywhere(cluster, 'WORK', 300);
     await using access = await JetStreamAccess.open(of('a'));
     const { signal } = new AbortController();
     expect(await countReplicas(access, 'WORK', of('sys'), signal)).toMatchObject({

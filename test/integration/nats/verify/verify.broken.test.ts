@@ -3,7 +3,7 @@ import { afterAll, beforeAll } from 'vitest';
 import { brokenSystems, outcomeOfCommand, type Outcome } from '../../../support/broken-systems.js';
 import { lockstep } from '../../../support/cli.js';
 import { Client, onServer } from '../../../support/nats/server.js';
-import { flipBit, startCluster } from '../../../support/verify/cluster.js';
+import { flipBit, reachedEverywhere, startCluster } from '../../../support/verify/cluster.js';
 import { reached } from '../../../support/verify/mirrors.js';
 
 const MIRROR = { mirror: { name: 'ORDERS' } };
@@ -20,6 +20,7 @@ onServer('broken systems', () => {
     client = await Client.connect(cluster.server('n1'));
     await client.addStream('ORDERS', { num_replicas: 3 });
     await client.publish('ORDERS', 9, (seq) => `orders.number${seq}`);
+    await reachedEverywhere(cluster, 'ORDERS', 9);
   });
   afterAll(async () => {
     await client[Symbol.asyncDispose]();
