@@ -41,6 +41,14 @@ export function pointText(point: FaultPoint): string {
   return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }
 
+/** As `pointText`, but with `hold` where only that tells a point from one of the others. */
+export function labelAmong(point: FaultPoint, others: readonly FaultPoint[]): string {
+  const text = pointText(point);
+  const { hold } = point;
+  const isShared = others.some((other) => other.hold !== hold && pointText(other) === text);
+  return isShared && hold !== undefined ? `${text.slice(0, -1)}, hold ${hold})` : text;
+}
+
 /** The same for points that inject the same fault. */
 export function pointKey(point: FaultPoint): string {
   return `${pointText(point)} ${point.hold ?? ''}`;

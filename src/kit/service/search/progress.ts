@@ -3,7 +3,7 @@ import { toErrorData } from '../../../base/errors.js';
 import { duration, printable } from '../../../base/text.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { FaultPoint } from './fault-point.js';
-import { pointText } from './point-text.js';
+import { labelAmong } from './point-text.js';
 import type { Trial } from './report.js';
 import type { TrialRun } from './trial.js';
 
@@ -13,16 +13,16 @@ const REMIND_EVERY_MS = 15_000;
 export class Progress {
   readonly #print: (line: string) => void;
   readonly #misses = new Set<string>();
-  #total = 0;
+  #planned: readonly FaultPoint[] = [];
   #done = 0;
 
   constructor(print = (line: string): void => void process.stderr.write(`lockstep: ${line}\n`)) {
     this.#print = print;
   }
 
-  /** From now on the lines count to this number of points. */
-  plan(total: number): void {
-    this.#total = total;
+  /** From now on the lines count the trials of these points. */
+  plan(points: readonly FaultPoint[]): void {
+    this.#planned = points;
   }
 
   /** Says from time to time what a trial waits for, until the result is disposed. */
@@ -32,7 +32,9 @@ export class Progress {
         parts.patience.waiting ??
         `for ${typeof armed?.busyWith === 'string' ? 'its fault to end' : "the test's own code"}`;
       const after = duration(Date.now() - parts.faults.zeroMs, 0);
-      this.#say(parts.traffic.redactor.redact(`after ${after}, ${nameOf(point)} waits ${waiting}`));
+      this.#say(
+        parts.traffic.redactor.redact(`after ${after}, ${this.#nameOf(point)} waits ${waiting}`),
+      );
     };
     const timer = setInterval(remind, REMIND_EVERY_MS).unref();
     return { [Symbol.dispose]: () => clearInterval(timer) };
@@ -40,13 +42,13 @@ export class Progress {
 
   /** The last attempt at a planned point is over. */
   decided(run: TrialRun): void {
-    this.ended(run, `${++this.#done} of ${this.#total}`);
+    this.ended(run, `${++this.#done} of ${this.#planned.length}`);
   }
 
   /** @param role  begins the line, as in `repeat` */
   ended({ trial, failure }: TrialRun, role: string): void {
     const { point, outcome, observed, elapsedMs } = trial;
-    const head = `${role}: ${nameOf(point)}`;
+    const head = `${role}: ${this.#nameOf(point)}`;
     const result = `${outcome} in ${duration(elapsedMs)}`;
     if (outcome !== 'undecided') return this.#say(`${head} ${result}`);
     if (failure === null) return this.#say(`${head} tested nothing: ${observed!}`);
@@ -55,9 +57,13 @@ export class Progress {
   }
 
   missed({ point, observed }: Trial): void {
-    const line = `${nameOf(point)} is tried again: ${observed!}`;
+    const line = `${this.#nameOf(point)} is tried again: ${observed!}`;
     if (!this.#misses.has(line)) this.#say(line);
     this.#misses.add(line);
+  }
+
+  #nameOf(point: FaultPoint | null): string {
+    return point === null ? 'the test' : labelAmong(point, this.#planned);
   }
 
   #say(line: string): void {
@@ -68,8 +74,4 @@ export class Progress {
         .join(' | '),
     );
   }
-}
-
-function nameOf(point: FaultPoint | null): string {
-  return point === null ? 'the test' : pointText(point);
 }

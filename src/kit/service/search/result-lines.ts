@@ -3,7 +3,7 @@ import { getOrInsert } from '../../../base/collections.js';
 import { counted, duration, printable, table } from '../../../base/text.js';
 import type { Coverage } from './coverage.js';
 import type { Miss } from './injection.js';
-import { pointKey, pointText } from './point-text.js';
+import { labelAmong, pointKey, pointText } from './point-text.js';
 import type { OmittedFault, Trial } from './report.js';
 import { groupBy } from './sites.js';
 
@@ -20,19 +20,14 @@ export function resultLines(coverage: Coverage, server: string, elapsedMs: numbe
   // A point that was tried another way may have ended at the place of another.
   const byPoint = groupBy(trials, ({ point }) => pointKey(point!));
   const passed = Array.from(byPoint.values(), ([first]) => first!);
-  const alike = groupBy(passed, ({ point }) => pointText(point!));
-  const labelOf = ({ point }: Trial): string => {
-    const text = pointText(point!);
-    const isShared = alike.get(text)!.length > 1 && point!.hold !== undefined;
-    return isShared ? `${text.slice(0, -1)}, hold ${point!.hold})` : text;
-  };
+  const points = passed.map(({ point }) => point!);
   const isPass = coverage.decision.outcome === 'passed';
   const head = `${isPass ? 'passed' : 'the test did not fail'} at ${counted(passed.length, 'fault point')} in ${duration(elapsedMs)}`;
   return [
     ...(isPass ? [] : undecidedLines(coverage)),
     ...(passed.length === 0
       ? []
-      : [head, ...table(passed.map((trial) => rowOf(trial, labelOf(trial))))]),
+      : [head, ...table(passed.map((trial) => rowOf(trial, labelAmong(trial.point!, points))))]),
     ...omissionLines(coverage.omitted),
     `on ${server}`,
     `not tested: ${coverage.notTested.join('; ')}`,

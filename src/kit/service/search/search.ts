@@ -218,7 +218,7 @@ export class Search {
         return run;
       },
     }));
-    progress.plan(planned.length);
+    progress.plan(planned.map(({ point }) => point));
     const runs = await runInLanes(jobs, lanes.length, ({ failure }) => failure !== null);
     if (lanes.length === 1 || runs.some(({ failure }) => failure !== null)) return runs;
     for (const [at, { proof }] of runs.entries()) {
