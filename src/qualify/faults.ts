@@ -33,6 +33,8 @@ export interface FaultOutcome {
   status: FaultStatus;
   /** Milliseconds since every stream had its first message. */
   atMs: number | null;
+  /** For a freeze or a partition: how long it lasted. */
+  forMs?: number;
   server: string | null;
   /** For a partition: the separated replicas. */
   links?: string;
@@ -302,6 +304,7 @@ export class FaultSchedule {
     onEvent({ ...event, fault: outcome.kind, slot: lane }, this.#now() - atMs);
     const holds = outcome.kind === 'freeze' || outcome.kind === 'partition';
     if (state === 'healed') {
+      if (holds && progress.atMs !== null) outcome.forMs ??= Math.round(atMs - progress.atMs);
       if (holds) outcome.deposed ??= this.#deposedBy(progress);
       progress.overMs ??= atMs;
       disturbances.release(id, Date.now());

@@ -115,10 +115,12 @@ function workloadLines({ name: stream, workloads }: StreamResult): string[] {
 }
 
 function faultText(fault: FaultOutcome): string {
-  const { kind, status, server, links, on, atMs, changedNothing } = fault;
-  const what = `${kind} ${server ?? links ?? on ?? ''}`.trimEnd();
+  const { kind, status, server, links, on, atMs, forMs, changedNothing } = fault;
+  // Replica r1 of a scenario is server n1.
+  const what = `${kind} ${server ?? links?.replaceAll(/\br(?=\d)/g, 'n') ?? on ?? ''}`.trimEnd();
+  const length = forMs === undefined ? '' : ` for ${duration(forMs)}`;
   if (status === 'installed')
-    return `${what} at ${duration(atMs!)}${changedNothing === true ? ' changed nothing' : ''}`;
+    return `${what} at ${duration(atMs!)}${changedNothing === true ? ' changed nothing' : length}`;
   return `${what} ${status === 'indeterminate' ? 'may not have happened' : 'did not happen'}`;
 }
 

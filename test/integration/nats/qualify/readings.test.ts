@@ -9,6 +9,7 @@ import { SIZE_MIN, type Identify } from '../../../../src/qualify/ledger.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
 import { Recovery } from '../../../../src/qualify/recovery.js';
 import { Replicas } from '../../../../src/qualify/replicas.js';
+import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
 import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import { SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
@@ -68,6 +69,15 @@ onServers('the readings of a stream', () => {
         ),
       );
     expect([summary.verdict, serversOf(false).size, serversOf(true).size]).toEqual(['held', 3, 3]);
+    const shown = {
+      color: false,
+      details: false,
+      quiet: false,
+      logs: '',
+      report: null,
+      replay: '',
+    };
+    expect(renderStreamsRun(summary, shown)).toMatch(/partition n\d \| n\d n\d at .+ for \d/);
   });
 
   it('follow an election, if a freeze has struck the leader and outlasted that', async () => {
