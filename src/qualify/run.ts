@@ -1,52 +1,17 @@
-/**
- * One run of a scenario with `streams`: starts the servers, publishes through the faults, and then
- * gives each stream its own verdict.
- */
-import { minOf, pushAll } from '../base/collections.js';
-import { LockstepError, toErrorData } from '../base/errors.js';
-import type { Json } from '../base/json.js';
-import { createPrng } from '../base/prng.js';
+/** One run of a scenario with `streams`, and its summary. */
+import { LockstepError } from '../base/errors.js';
 import type { ServerSummary } from '../base/server-summary.js';
-import { duration, listed } from '../base/text.js';
-import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
-import { passes, poll, refuseIfEnded, unlessAborted } from '../io/waits.js';
-import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { versionOf } from '../nats/servers/binary.js';
-import { complaintOf } from '../nats/servers/monitor.js';
 import { isAtLeast } from '../nats/version.js';
 import { decide, examined } from '../run/decide.js';
 import type { TimedEvent } from '../run/events.js';
-import type { Reason, Verdict } from '../run/types.js';
-import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
-import { Testbed, type ServerSetup } from '../testbed/testbed.js';
-import { originsOf } from './config.js';
-import { missesOf, withCoverage } from './coverage.js';
-import { Blocks } from './blocks.js';
-import { Disturbances } from './disturbances.js';
-import { StreamsEvents } from './events.js';
-import { FaultSchedule, type FaultOutcome } from './faults.js';
-import { Entrances } from './entrances.js';
-import { fillBlocks } from './fill.js';
-import { followersReport, Inventory } from './inventory.js';
-import { judgeStreams } from './judge.js';
+import type { Verdict } from '../run/types.js';
+import type { FaultOutcome } from './faults.js';
+import { followersReport } from './inventory.js';
 import { UNJUDGED, type StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
-import { TestedStream } from './stream.js';
-import { SKIPPABLE, untestedOf, untestedTexts, type Untested } from './untested.js';
-import { runLoad } from './workloads/load.js';
-
-const FIRST_MESSAGE_WITHIN_MS = 60_000;
-/** Messages are published for this long after the last fault has ended. */
-const TAIL_MS = 2_000;
-/** A fault meets the messages that were stored within this time before it. */
-const UNDER_WAY_MS = 2_000;
-
-export type RunPhase = 'starting' | 'publishing' | 'checking';
-
-interface RunReason extends Reason {
-  /** Of a crash: what exactly fails. */
-  readonly parts?: readonly string[];
-}
+import { untestedOf, untestedTexts, type Untested } from './untested.js';
+import { Runner, type RunOptions, type RunReason } from './runner.js';
 
 export interface StreamsSummary extends ServerSummary {
   readonly schema: 1;
@@ -78,16 +43,6 @@ export interface StreamsRun {
   readonly events: readonly TimedEvent[];
   /** The end of the run, on the same clock. */
   readonly endMs: number;
-}
-
-export interface RunOptions {
-  readonly setup: ServerSetup;
-  readonly signal: AbortSignal;
-  readonly onPhase?: (phase: RunPhase) => void;
-  /** Called with what the check has waited for longest; null: nothing. */
-  readonly onWait?: (seen: string | null) => void;
-  /** Called when the servers are ready, before they get the streams. */
-  readonly onServers?: (bed: Testbed) => void;
 }
 
 /** Errors: usage, if the servers refuse a configuration. */
@@ -142,12 +97,6 @@ function checkSystemRoutes({ faults, placeOf }: StreamsPlan, version: string): v
   throw new LockstepError('usage', `${placeOf(fault.where)}: ${fault.where}.systemDelay: ${text}`);
 }
 
-function updatesOf({ faults }: StreamsPlan, stream: string): Json[] {
-  return faults.flatMap(({ action, streams }) =>
-    action.kind === 'update' && streams.includes(stream) ? [action.changes] : [],
-  );
-}
-
 /** Why a run proves less than it should, apart from its findings; null: it does not. */
 export function gapOf({ reasons, streams }: StreamsSummary): string | null {
   const reason = reasons.find(({ verdict }) => verdict !== 'violated');
@@ -156,272 +105,4 @@ export function gapOf({ reasons, streams }: StreamsSummary): string | null {
   // The origin of such a copy has a finding or a doubt of its own.
   const stream = streams.find(({ doubts }) => doubts.some((text) => !text.startsWith(UNJUDGED)));
   return stream === undefined ? null : `${stream.name}: ${stream.doubts.join('; ')}`;
-}
-
-class Runner {
-  readonly reasons: RunReason[] = [];
-  readonly endedOn: Record<string, string> = {};
-  readonly unhealthy: Record<string, string> = {};
-  readonly serverFiles = new Map<string, string>();
-  readonly events = new StreamsEvents();
-  readonly hasFollowerStates: boolean;
-  /** By stream: what the run itself has found to be untested. */
-  readonly topics = new Map<string, readonly string[]>();
-  blocks: StreamsSummary['blocks'] = {};
-  faults: readonly FaultOutcome[] = [];
-  streams: readonly StreamResult[] = [];
-  readonly #disturbances = new Disturbances();
-  /** By stream: what its check is waiting for. */
-  readonly #waits = new Map<string, string>();
-  readonly #plan: StreamsPlan;
-  readonly #options: RunOptions;
-  /** Its reason is the error that ends the run early. */
-  readonly #end = new AbortController();
-  readonly #signal = this.#end.signal;
-
-  constructor(plan: StreamsPlan, options: RunOptions, hasFollowerStates: boolean) {
-    this.hasFollowerStates = hasFollowerStates;
-    this.#plan = plan;
-    this.#options = options;
-  }
-
-  /** Errors: usage. */
-  async run(): Promise<void> {
-    const { signal, setup, onPhase } = this.#options;
-    const { servers: count, timeLimitMs } = this.#plan;
-    const limit = `the time limit of ${duration(timeLimitMs)} ended the run`;
-    // Both waits end with the run.
-    void passes(timeLimitMs, this.#signal).then(() => this.#fail('timeout', limit));
-    const ended = new Promise((resolve) => this.#signal.addEventListener('abort', resolve));
-    unlessAborted(ended, signal).catch(() => this.#fail('interrupted', 'a signal ended the run'));
-    try {
-      refuseIfEnded(signal);
-      onPhase?.('starting');
-      const onServerFile = (name: string, text: string): void => {
-        this.serverFiles.set(name, text);
-        this.events.addLog(name, text);
-      };
-      await using bed = await Testbed.start({
-        ...setup,
-        count,
-        signal: this.#signal,
-        onServerFile,
-      });
-      await this.#runOn(bed).finally(() => this.#noteCrashes(bed));
-    } catch (error) {
-      this.#noteError(this.#signal.aborted ? this.#signal.reason : error);
-    } finally {
-      this.#end.abort();
-    }
-  }
-
-  async #runOn(bed: Testbed): Promise<void> {
-    const plan = this.#plan;
-    const signal = this.#signal;
-    const disturbances = this.#disturbances;
-    const { servers } = bed.servers;
-    this.events.begin();
-    this.#options.onServers?.(bed);
-    for (const { name, untilDied } of servers) {
-      this.events.add({ kind: 'process', slot: name, what: 'server', state: 'ready' });
-      void untilDied.then(() => this.#fail('interrupted', `${name} ended the run`));
-    }
-    await using clients = await connectTo(bed, signal);
-    await using entrances = new Entrances(disturbances);
-    await entrances.open(bed, signal);
-    const streams = await this.#create(clients, new Inventory(servers, this.hasFollowerStates));
-    const monitor = new ClusterMonitor(servers);
-    void monitor.run(signal, () => {
-      for (const stream of streams.values()) {
-        stream.observe(monitor);
-        this.events.sample(monitor, stream.name);
-      }
-    });
-    // A connection of their own, so that deliveries never delay publishing.
-    const consumers = [...streams.values()].flatMap((stream) => stream.consumers);
-    const tailed = [...streams.values()].filter((each) =>
-      each.needsTail(updatesOf(plan, each.name)),
-    );
-    await using reader =
-      consumers.length + tailed.length === 0
-        ? null
-        : await JetStreamAdmin.open(bed.settings, signal);
-    for (const consumer of consumers) void consumer.serve(reader!, signal);
-    await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
-    await monitor.refresh();
-    const blocks = new Blocks(bed, monitor, [...streams.values()]);
-    const payloadMax = clients.admin.connection.info?.max_payload ?? 0;
-    await fillBlocks([...streams.values()], {
-      payloadMax,
-      blocksOf: blocks.of,
-      signal,
-    });
-    this.blocks = Object.fromEntries([...streams.keys()].map((name) => [name, blocks.of(name)]));
-    for (const { name, watch } of tailed)
-      void watch.tail(reader!, Math.max(1, monitor.furthest(name).last), signal);
-    this.#options.onPhase?.('publishing');
-    const onError = (error: LockstepError): void => this.#end.abort(error);
-    const schedule = new FaultSchedule({
-      plan,
-      bed,
-      ...clients,
-      monitor,
-      streams,
-      disturbances,
-      onError,
-      onEvent: (event, agoMs) => {
-        if (event.kind === 'process' && event.state === 'starting') blocks.noteStart(event.slot);
-        this.events.add(event, agoMs);
-      },
-    });
-    this.faults = schedule.outcomes;
-    await this.#publishThrough(schedule, [...streams.values()], entrances);
-    blocks.end();
-    refuseIfEnded(signal);
-    pushAll(this.reasons, missesOf(plan, this.faults));
-    this.#options.onPhase?.('checking');
-    const judging = {
-      ...clients,
-      monitor,
-      disturbances,
-      entrances,
-      stallAtMostMs: plan.stallAtMostMs,
-      onWait: this.#noteWait,
-      signal,
-    };
-    const judged = judgeStreams([...streams.values()], judging, () =>
-      this.#untilAnswering(monitor),
-    );
-    const results = await unlessAborted(judged, signal);
-    this.streams = withCoverage(results, plan, this.faults);
-    for (const server of servers) {
-      const page = await server.monitor<{ readonly version: string }>('varz').catch(() => null);
-      if (page !== null) this.endedOn[server.name] = page.version;
-      const complaint = await complaintOf(server);
-      if (complaint !== null) this.unhealthy[server.name] = complaint;
-    }
-  }
-
-  /** A server that has stopped answering could hide anything. */
-  async #untilAnswering(monitor: ClusterMonitor): Promise<void> {
-    const withinMs = this.#plan.stallAtMostMs.others;
-    const look = async (): Promise<string[]> => {
-      refuseIfEnded(this.#signal);
-      await monitor.refresh();
-      return monitor.silent;
-    };
-    const silent = await poll({ withinMs, everyMs: POLL_MS }, look, ({ length }) => length === 0);
-    const text = `after the last reading, ${listed(silent)} gave no report for ${duration(withinMs)}`;
-    if (silent.length > 0) this.reasons.push({ verdict: 'inconclusive', text });
-  }
-
-  async #create(
-    { admin }: DeploymentClients,
-    inventory: Inventory,
-  ): Promise<Map<string, TestedStream>> {
-    const { streams: plans, seed, placeOf } = this.#plan;
-    const streams = new Map<string, TestedStream>();
-    for (const [position, plan] of plans.entries()) {
-      const origins = originsOf(plan.config).map((name) => streams.get(name)!);
-      const prng = createPrng(seed).fork(plan.config.name);
-      const shared = { admin, inventory, disturbances: this.#disturbances };
-      const stream = new TestedStream({ plan, position, origins, prng, ...shared });
-      await stream.create(this.#signal).catch((error: unknown) => {
-        const { code, message } = toErrorData(error);
-        if (code !== 'usage') throw error;
-        throw new LockstepError(code, `${placeOf(plan.where)}: ${plan.where}: ${message}`);
-      });
-      streams.set(stream.name, stream);
-      this.topics.set(stream.name, stream.untested);
-    }
-    return streams;
-  }
-
-  /** Faults must meet streams that work, so each one first has to store a message. */
-  async #untilStarted(streams: readonly TestedStream[], monitor: ClusterMonitor): Promise<void> {
-    const deadlineMs = performance.now() + FIRST_MESSAGE_WITHIN_MS;
-    const waits = streams.map(async ({ name, origin, publisher }) => {
-      while (monitor.furthest(name).last === 0) {
-        if (origin === null && (await publisher.mark())) return;
-        if (performance.now() > deadlineMs) {
-          const seen = origin === null ? `: ${publisher.lastError}` : '';
-          const text = `${name} stored no message within ${duration(FIRST_MESSAGE_WITHIN_MS)}`;
-          throw new LockstepError('timeout', `${text}${seen}`);
-        }
-        if (!(await passes(POLL_MS, this.#signal))) return;
-      }
-    });
-    await Promise.all(waits);
-  }
-
-  async #publishThrough(
-    schedule: FaultSchedule,
-    streams: readonly TestedStream[],
-    entrances: Entrances,
-  ): Promise<void> {
-    const signal = this.#signal;
-    const stop = new AbortController();
-    const origins = streams.filter(({ origin }) => origin === null);
-    const publishing: Promise<void>[] = streams.flatMap(({ clients, steps }) =>
-      clients.map(async (each) => void steps.set(each, await runLoad(each, stop.signal))),
-    );
-    Object.assign(this.#disturbances, { areOn: true, beganMs: Date.now() });
-    const started = origins.map(
-      ({ publisher }) =>
-        new Promise<void>((resolve) =>
-          publishing.push(publisher.run(entrances, stop.signal, resolve)),
-        ),
-    );
-    let faultsFromMs: number;
-    try {
-      await unlessAborted(Promise.all(started), signal);
-      faultsFromMs = Date.now();
-      this.events.add({ kind: 'firstDelivery' });
-      const faults = schedule.run(signal).then(() => passes(TAIL_MS, signal));
-      await Promise.all([faults, passes(this.#plan.durationMs, signal)]);
-    } finally {
-      stop.abort();
-    }
-    await unlessAborted(Promise.all(publishing), signal);
-    Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
-    const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
-    const dueMs = Math.max(firstMs, this.#disturbances.lastUpsetMs - UNDER_WAY_MS);
-    for (const { publisher, untested } of firstMs < Infinity ? streams : [])
-      if ((publisher.loadStoredMs ?? 0) < dueMs) untested.push(SKIPPABLE.writes);
-  }
-
-  readonly #noteWait = (stream: string, seen: string | null): void => {
-    if (seen === null) this.#waits.delete(stream);
-    else this.#waits.set(stream, `${stream}: ${seen}`);
-    this.#options.onWait?.([...this.#waits.values()][0] ?? null);
-  };
-
-  #noteCrashes({ crashes }: Testbed): void {
-    for (const { server, blame, kind, text } of crashes) {
-      const verdict = blame === 'cluster' ? 'violated' : 'harness';
-      this.reasons.push({ verdict, text: `${server} ${text}`, parts: [kind] });
-      this.events.add({
-        kind: 'process',
-        slot: server,
-        what: 'server',
-        state: 'ended',
-        reason: text,
-      });
-    }
-  }
-
-  #noteError(error: unknown): void {
-    const { code, message } = toErrorData(error);
-    if (code === 'usage') throw error;
-    if (this.reasons.some(({ verdict }) => verdict === 'violated')) return;
-    const isUnknown = code === 'timeout' || code === 'interrupted';
-    this.reasons.push({ verdict: isUnknown ? 'inconclusive' : 'harness', text: message });
-  }
-
-  #fail(code: 'timeout' | 'interrupted', text: string): void {
-    const [seen] = this.#waits.values();
-    this.#end.abort(
-      new LockstepError(code, seen === undefined ? text : `${text}; last seen: ${seen}`),
-    );
-  }
 }
