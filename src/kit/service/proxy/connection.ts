@@ -1,5 +1,6 @@
 /** One client connection through a proxy. It shows each message to an observer before it passes. */
 import { Transform } from 'node:stream';
+import { maxOf } from '../../../base/collections.js';
 import type { Tap } from '../../../nats/servers/route-proxy.js';
 import { matches } from '../../../verify/selection.js';
 import { admit, secretsIn, type User } from './admission.js';
@@ -83,15 +84,19 @@ export class Connection implements Tap {
    * @param body  null: "no responders"
    */
   respond(reply: string, body: string | null): boolean {
-    const [sid] =
-      [...this.subscriptions, ...this.#ending].find(([, subject]) => matches(subject, reply)) ?? [];
-    if (sid === undefined || !this.#isOpen || this.back.writableEnded) return false;
-    const { length } = NO_RESPONDERS;
-    this.back.push(
-      body === null
-        ? `HMSG ${reply} ${sid} ${length} ${length}\r\n${NO_RESPONDERS}\r\n`
-        : `MSG ${reply} ${sid} ${Buffer.byteLength(body)}\r\n${body}\r\n`,
+    const fitting = [...this.subscriptions, ...this.#ending].filter(([, each]) =>
+      matches(each, reply),
     );
+    if (fitting.length === 0 || !this.#isOpen || this.back.writableEnded) return false;
+    // Its inbox may lie within a wider subscription, or have the name of one that is used up.
+    const most = maxOf(fitting.map(([, subject]) => literalsOf(subject)));
+    const { length } = NO_RESPONDERS;
+    for (const [sid] of fitting.filter(([, subject]) => literalsOf(subject) === most))
+      this.back.push(
+        body === null
+          ? `HMSG ${reply} ${sid} ${length} ${length}\r\n${NO_RESPONDERS}\r\n`
+          : `MSG ${reply} ${sid} ${Buffer.byteLength(body)}\r\n${body}\r\n`,
+      );
     return true;
   }
 
@@ -126,4 +131,8 @@ export class Connection implements Tap {
     for (const secret of secretsIn(line)) this.#observer.onSecret(secret);
     return this.#user === null ? bytes : Buffer.from(admit(line, this.#user));
   }
+}
+
+function literalsOf(subject: string): number {
+  return subject.split('.').filter((token) => token !== '*' && token !== '>').length;
 }
