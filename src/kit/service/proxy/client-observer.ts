@@ -61,7 +61,11 @@ export class ClientObserver implements ConnectionObserver {
   readonly #reads = new Map<string, true>();
   /** The first tokens of the subjects that a stream has confirmed to it. */
   readonly #storedPrefixes = new Map<string, true>();
-  readonly #shares = new Map<string, true>();
+  readonly #pulled = new Map<string, true>();
+  /** The subject of each queue group that it has joined. */
+  readonly #queues = new Map<string, string>();
+  /** The subscriptions through which it has got work. */
+  readonly #used = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
   #process: ClientProcess;
   #refusal: Refusal = { fits: () => false, untilMs: 0 };
@@ -119,12 +123,24 @@ export class ClientObserver implements ConnectionObserver {
 
   /** Whether it has ever pulled or joined a queue group. */
   get canShareWork(): boolean {
-    return this.#shares.size > 0;
+    return this.#pulled.size + this.#queues.size > 0;
   }
 
-  /** Whether both pull from one consumer or are in one queue group, so that a message goes to either. */
-  sharesWorkWith(other: ClientObserver): boolean {
-    return [...this.#shares.keys()].some((share) => other.#shares.has(share));
+  /**
+   * Whether both pull from one consumer or are in one queue group, so that a message goes to either.
+   * Different services with work of their own may have an idle group in common, as for pings.
+   */
+  sharesWorkWith(other: ClientObserver, isSameService: boolean): boolean {
+    const both = [this, other];
+    const isAnyGroup =
+      isSameService || both.every((each) => each.#pulled.size + each.#used.size === 0);
+    return (
+      [...this.#pulled.keys()].some((consumer) => other.#pulled.has(consumer)) ||
+      [...this.#queues].some(
+        ([key, subject]) =>
+          other.#queues.has(key) && (isAnyGroup || both.some((each) => each.#used.has(subject))),
+      )
+    );
   }
 
   /** Until that time those of its publishes that fit reach nobody. */
@@ -156,7 +172,7 @@ export class ClientObserver implements ConnectionObserver {
   }
 
   onQueueGroup(subject: string, group: string): void {
-    setBounded(this.#shares, `${subject} ${group}`, true);
+    setBounded(this.#queues, `${subject} ${group}`, subject);
   }
 
   onSecret(secret: string): void {
@@ -178,6 +194,7 @@ export class ClientObserver implements ConnectionObserver {
     const delivery = parseAckSubject(reply);
     if (delivery !== null) {
       setBounded(this.#feeds, subscription, delivery);
+      setBounded(this.#used, subscription, true);
       setBounded(this.#subjects, reply!, subject);
       return this.#onDelivery(frame, delivery, connection);
     }
@@ -191,6 +208,7 @@ export class ClientObserver implements ConnectionObserver {
     if (STATUS.test(headers) || isInbox || storedSubject(subject) === null) {
       return connection.isOpen;
     }
+    setBounded(this.#used, subscription, true);
     const kind = reply === null ? 'message' : 'request';
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
     if (reply === null) return this.#pass(step, connection.isOpen);
@@ -233,7 +251,7 @@ export class ClientObserver implements ConnectionObserver {
     if (request !== undefined) return this.finish({ ...request, kind: 'reply' }, connection);
     const pulled = pulledConsumer(subject);
     if (pulled !== null) {
-      for (const each of [this.#shares, this.#consumers]) setBounded(each, pulled, true);
+      for (const each of [this.#pulled, this.#consumers]) setBounded(each, pulled, true);
       this.#process.onPull(pulled);
       const [stream = '', consumer = ''] = pulled.split('.');
       if (reply !== null) setBounded(this.#feeds, reply, { stream, consumer });

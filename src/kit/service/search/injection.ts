@@ -99,5 +99,9 @@ export async function asHarness<T>(work: Promise<T>): Promise<T> {
  */
 export function siblingsOf(service: Service, all: readonly Service[]): Service[] {
   const { observer } = service.proxies;
-  return all.filter((each) => each !== service && each.proxies.observer.sharesWorkWith(observer));
+  return all.filter(
+    (each) =>
+      each !== service &&
+      each.proxies.observer.sharesWorkWith(observer, each.group === service.group),
+  );
 }

@@ -29,6 +29,37 @@ describe('a client connection', () => {
     expect(connection.respond('_INBOX.a', null)).toBe(does);
   });
 
+  it.each([
+    ['a wider subscription', 'SUB shop.> 1\r\nSUB shop.replies.* 2\r\n', ['2']],
+    [
+      'one that is used up',
+      'SUB shop.replies.a 1\r\nUNSUB 1 1\r\nSUB shop.replies.a 2\r\nUNSUB 2 1\r\n',
+      ['1', '2'],
+    ],
+  ])('gets a response on its inbox beside %s', async (_, sent, sids) => {
+    const connection = open();
+    connection.there.write(sent);
+    connection.respond('shop.replies.a', '{}');
+    const frames = sids.map((sid) => frame(`MSG shop.replies.a ${sid}`, '{}'));
+    expect(await text(connection.back.end())).toBe(frames.join(''));
+  });
+
+  it('shares work through a queue group, unless that is idle and it has other work', () => {
+    const [one, other] = ['a', 'b'].map((name) => {
+      const observer = new ClientObserver(new Traffic(), name);
+      const connection = new Connection(observer, USER, () => 0);
+      connection.there.write(`SUB ping all 1\r\nSUB ${name} 2\r\n`);
+      return { observer, connection };
+    });
+    const shares = (isSame = false): boolean =>
+      one!.observer.sharesWorkWith(other!.observer, isSame);
+    expect(shares()).toBe(true);
+    one!.connection.back.write(frame('MSG a 2', 'job'));
+    expect([shares(), shares(true)]).toEqual([false, true]);
+    other!.connection.back.write(frame('MSG ping 1', 'job'));
+    expect(shares()).toBe(true);
+  });
+
   it('gets the credentials of the test if it has none, and nothing else changes', async () => {
     const rest = `PING\r\n${frame('PUB a', 'CONNECT {"a":"b"}')}`;
     const sent = `CONNECT {"jwt":null,"user":""}\r\n${rest}`;
