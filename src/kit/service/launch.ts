@@ -57,7 +57,7 @@ export function nameOf(program: Command | ServiceFunction): string {
   return name === undefined || name === '' ? 'service' : name;
 }
 
-function isCommand(program: Command | ServiceFunction): program is Command {
+export function isCommand(program: Command | ServiceFunction): program is Command {
   return typeof program === 'string' || Array.isArray(program);
 }
 

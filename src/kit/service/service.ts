@@ -14,7 +14,7 @@ import type { Way } from '../../nats/servers/route-proxy.js';
 import { MET, type Look, type Within } from '../../testbed/until.js';
 import { isDebugging } from '../environment.js';
 import type { Lasting } from './healings.js';
-import { run, type Running } from './launch.js';
+import { isCommand, run, type Running } from './launch.js';
 import { LogEcho } from './log-echo.js';
 import type { Wiring } from './outside/outside.js';
 import { unlessDebugging } from './patience.js';
@@ -90,6 +90,8 @@ export class Service implements AsyncDisposable {
   /** @internal */
   readonly group: string;
   /** @internal */
+  readonly isFunction: boolean;
+  /** @internal */
   readonly proxies: ClientProxies;
   /** @internal */
   readonly output: ServiceLog;
@@ -126,6 +128,7 @@ export class Service implements AsyncDisposable {
   constructor(program: Command | ServiceFunction, options: ServiceOptions, place: ServicePlace) {
     this.name = place.name;
     this.group = place.group;
+    this.isFunction = !isCommand(program);
     this.proxies = place.proxies;
     this.output = new ServiceLog(place.logFile);
     this.#program = program;
@@ -474,8 +477,11 @@ export class Service implements AsyncDisposable {
     if (isKilled) this.#recordFault('kill', ` (still running ${within} after SIGTERM)`);
     const isWrong = isKilled ? limit !== undefined : shutdown === 'failed';
     if (!isWrong || unclean === 'allowed') return { shutdown };
+    const hint = this.isFunction
+      ? ' (a function that reads or copies its signal has to end after the abort)'
+      : '';
     const how = isKilled
-      ? `was still running ${within} after SIGTERM, and was killed`
+      ? `was still running ${within} after SIGTERM, and was killed${hint}`
       : `${running.ended ?? 'failed'} during its shutdown`;
     throw new LockstepError('checkFailed', `${this.name} ${how}; ${this.#tail}`);
   }

@@ -23,6 +23,8 @@ export interface KnownService {
   /** Whether an instance never connected through its proxies. */
   readonly isUnconnected: boolean;
   readonly hasSiblings: boolean;
+  /** Whether it runs in a thread. */
+  readonly isFunction?: boolean;
   /** How long the server keeps each of its consumers without a reader. */
   readonly expiriesMs: readonly number[];
   /** What it watches or consumes without getting any message. */
@@ -94,6 +96,7 @@ export async function observeBaseline({
       ),
       instances: own.length,
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
+      isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
       expiriesMs: [...consumers, ...created]
         .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))

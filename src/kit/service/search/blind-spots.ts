@@ -17,6 +17,13 @@ export function streamedResponses({ services }: Baseline): string[] {
     .map(({ name }) => `a fault of ${name} between an HTTP status and the end of its body`);
 }
 
+/** A thread shares the process of the test. */
+export function missingProcess({ name, isFunction = false }: KnownService): string[] {
+  return isFunction
+    ? [`${name} as a process (a function keeps its pid, and gets no real SIGTERM)`]
+    : [];
+}
+
 /** The watches and consumers that got no message, in words. */
 export function unusedSources({ name, silentSources }: KnownService): string[] {
   const sources = [...new Set(silentSources.map(siteText))];

@@ -812,6 +812,12 @@ describe('the result', () => {
     ]);
   });
 
+  it('names what a function as a service lacks', () => {
+    const baseline = baselineOf(work([400, 400], 'serial'), { isFunction: true });
+    const { last } = resultOf(baseline, optionsOf('randomKill'), () => proved(''));
+    expect(last).toContain('as a process (a function keeps its pid');
+  });
+
   it('names how far apart its kills were, and a response that comes in parts', () => {
     const messages = work([400, 400], 'serial');
     const steps = stepsOf(messages).map((step) => ({ ...step, isStreamed: true }));

@@ -9,7 +9,7 @@ import type { Destination } from '../../../../../src/kit/service/test-parts.js';
 import { deliveryOf } from '../../../../support/nats/steps.js';
 
 const SPARSE = 'a message in each step of the shutdown of shop (they came up to 810 ms apart)';
-const LATE = 'a message at the end of the shutdown of shop (the test had no more)';
+const LATE = 'a message at the end of the shutdown of shop (the test had no further one ready)';
 
 it('messages that a sibling can have taken prove nothing', () => {
   const shutdown = { sent: 2, lacking: 0, gapMs: 30, mayBePassedBy: true } as never;
