@@ -12,7 +12,7 @@ import type { SeqRange } from '../core/stream/types.js';
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
-import { MARKER_BYTES, writesMarkers } from './limits.js';
+import { MARKER_BYTES, periodsOn, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 import type { Obstacle } from './symptoms.js';
 
@@ -76,10 +76,14 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const hasMarkers = origin?.hasMarkers ?? periods.some(writesMarkers);
   const { entries, foreign } = entriesOf(expectation, found, hasMarkers);
   reportStrays(expectation, copies, found, differences.add);
-  const losses = new Losses(entries, withCopiedMarkers(expectation, entries), copies);
+  const history = withCopiedMarkers(expectation, entries);
+  const losses = new Losses(entries, history, copies);
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
   for (const copy of copies) {
-    const { fates, shortfall } = losses.of(copy);
+    const own = periodsOn(copy.server, periods);
+    const { fates, shortfall } = (
+      own === null ? losses : new Losses(entries, { ...history, periods: own }, copies)
+    ).of(copy);
     for (const [at, fate] of fates.entries()) {
       if (fate !== null) counts[fate]++;
       if (fate !== 'lost') continue;

@@ -33,6 +33,8 @@ export interface LimitPeriod {
   readonly untilMs: number;
   /** The times within it in which no server that ran can have applied it. */
   readonly lapses?: readonly Span[];
+  /** By server: the further times in which its own copy cannot have met it. */
+  readonly lapsesOn?: ReadonlyMap<string, readonly Span[]>;
 }
 
 /** A sequence that holds a message, or may have held one. */
@@ -164,6 +166,15 @@ export function appliedFromMs(period: LimitPeriod, dueMs: number): number {
 /** The latest time up to `atMs` at which a server can have applied its limits. */
 export function appliedUntilMs(period: LimitPeriod, atMs: number): number {
   return lapseAt(period, atMs)?.fromMs ?? Math.min(atMs, period.untilMs);
+}
+
+/** The periods as one server has met them; null: as all others. */
+export function periodsOn(server: string, periods: readonly LimitPeriod[]): LimitPeriod[] | null {
+  if (!periods.some(({ lapsesOn }) => lapsesOn?.has(server))) return null;
+  return periods.map((period) => {
+    const { lapses = [], lapsesOn } = period;
+    return { ...period, lapses: [...lapses, ...(lapsesOn?.get(server) ?? [])] };
+  });
 }
 
 function lapseAt({ lapses = [] }: LimitPeriod, atMs: number): Span | undefined {

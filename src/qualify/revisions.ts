@@ -11,7 +11,7 @@ import type { Attempt } from './workloads/workload.js';
 
 type Monitor = Pick<
   ClusterMonitor,
-  'answersEverywhere' | 'copiesOf' | 'furthest' | 'restWasDownMs'
+  'answersEverywhere' | 'copiesOf' | 'furthest' | 'leaderOf' | 'restWasDownMs'
 >;
 
 interface Revision {
@@ -27,9 +27,21 @@ interface Revision {
   /** When the last server was seen to apply a later one; null: one may still apply this one. */
   untilMs: number | null;
   /** The times before that in which all servers that ran had a later one. */
-  readonly lapses: Span[];
-  /** The last of them, if it had not ended at the latest poll. */
-  lapse: Span | null;
+  readonly lapses: Lapses;
+  /** By server: the further times in which it and the leader had a later one. */
+  readonly lapsesOn: Map<string, Lapses>;
+}
+
+class Lapses {
+  readonly spans: Span[] = [];
+  #isOpen = false;
+
+  /** @param untilMs  a poll has shown a lapse until then; null: it has shown none */
+  note(untilMs: number | null): void {
+    if (untilMs !== null && this.#isOpen) this.spans.at(-1)!.untilMs = untilMs;
+    else if (untilMs !== null) this.spans.push({ fromMs: Date.now(), untilMs: 0 });
+    this.#isOpen = untilMs !== null;
+  }
 }
 
 export class Revisions {
@@ -101,11 +113,12 @@ export class Revisions {
   }
 
   periods(nowMs: number): LimitPeriod[] {
-    return this.#all.map(({ config, fromMs, untilMs, lapses }) => ({
+    return this.#all.map(({ config, fromMs, untilMs, lapses, lapsesOn }) => ({
       facts: factsOfConfig(config),
       fromMs,
       untilMs: untilMs ?? nowMs,
-      lapses,
+      lapses: lapses.spans,
+      lapsesOn: new Map([...lapsesOn].map(([server, { spans }]) => [server, spans])),
     }));
   }
 
@@ -168,25 +181,36 @@ export class Revisions {
   }
 
   #add(config: StreamConfig, fromMs: number): void {
-    this.#all.push({ config, fromMs, isReplaced: false, untilMs: null, lapses: [], lapse: null });
+    const lapses = { lapses: new Lapses(), lapsesOn: new Map() };
+    this.#all.push({ config, fromMs, isReplaced: false, untilMs: null, ...lapses });
   }
 
   /**
    * A server that is away during an update applies the old limits until it hears of the new ones.
    * So the old limits end only when every server answers, and every copy has the new ones. While
-   * that server is down, they lapse.
+   * that server is down, they lapse. While it runs, they lapse for the others, unless it leads.
    */
   #endOldLimits(monitor: Monitor): void {
     const ending = this.#all.filter(({ isReplaced, untilMs }) => isReplaced && untilMs === null);
     if (ending.length === 0) return;
-    const copies = [...monitor.copiesOf(this.#name).values()];
-    const isApplied = copies.every((copy) => this.outdatedKeys(copy).length === 0);
+    const copies = [...monitor.copiesOf(this.#name)];
+    const updated = copies.flatMap(([server, copy]) =>
+      this.outdatedKeys(copy).length === 0 ? server : [],
+    );
+    const isApplied = updated.length === copies.length;
     const downMs = isApplied ? monitor.restWasDownMs : null;
+    const spared =
+      downMs === null && updated.includes(monitor.leaderOf(this.#name) ?? '') ? updated : [];
     for (const revision of ending) {
-      if (isApplied && monitor.answersEverywhere) revision.untilMs = Date.now();
-      else if (downMs === null) revision.lapse = null;
-      else if (revision.lapse !== null) revision.lapse.untilMs = downMs;
-      else revision.lapses.push((revision.lapse = { fromMs: Date.now(), untilMs: 0 }));
+      if (isApplied && monitor.answersEverywhere) {
+        revision.untilMs = Date.now();
+        continue;
+      }
+      revision.lapses.note(downMs);
+      for (const server of new Set([...spared, ...revision.lapsesOn.keys()]))
+        getOrInsert(revision.lapsesOn, server, () => new Lapses()).note(
+          spared.includes(server) ? Date.now() : null,
+        );
     }
   }
 
@@ -238,15 +262,24 @@ export class Revisions {
     return [...this.#nearest(reported, revisions), ...(isSized ? [] : ['num_replicas'])];
   }
 
-  /** The keys in which a reported configuration differs from the revision that is most like it. */
-  #nearest(reported: Json, revisions: readonly Revision[]): string[] {
-    // A mirror takes this setting from its origin, whenever it starts or is updated.
-    const inherited = (this.#origin === null ? [] : this.#origin.#all).map(({ config, answer }) =>
-      isSet((answer ?? config)['allow_direct']),
+  /** Whether `allow_direct` can have had both values since then. */
+  #togglesDirect(fromMs: number): boolean {
+    const own = this.#all.filter(({ untilMs }) => (untilMs ?? fromMs) >= fromMs);
+    return (
+      new Set(own.map(({ config, answer }) => isSet((answer ?? config)['allow_direct']))).size > 1
     );
-    const counts = (key: string): boolean => key !== 'mirror_direct' || new Set(inherited).size < 2;
+  }
+
+  /** The keys in which a reported configuration differs from the revision that is most like it, or the latest of those. */
+  #nearest(reported: Json, revisions: readonly Revision[]): string[] {
     return revisions
-      .map(({ config, answer }) => changedKeys(reported, forServer(config), answer).filter(counts))
+      .toReversed()
+      .map(({ config, answer, fromMs }) =>
+        changedKeys(reported, forServer(config), answer).filter(
+          // A mirror takes this setting from its origin, whenever it starts or is updated.
+          (key) => key !== 'mirror_direct' || !this.#origin || !this.#origin.#togglesDirect(fromMs),
+        ),
+      )
       .sort((one, other) => one.length - other.length)[0]!;
   }
 }

@@ -439,6 +439,16 @@ describe('a limit that acts later hides nothing', () => {
     expect(symptomsOf(check(published, end, { periods: old, watched }))).toEqual(symptoms);
   });
 
+  it.each([
+    ['n1', ['lost']],
+    ['n2', []],
+  ])('a limit that lapses only on %s, and a removal on n1', (server, symptoms) => {
+    const lapsesOn = new Map([[server, [{ fromMs: 5 * SECOND, untilMs: 23 * SECOND }]]]);
+    const old = [{ ...period({ max_msgs: 10 }), lapsesOn }, period({})];
+    const watched = seen([21, 12, 21], [22, 13, 22]);
+    expect(symptomsOf(check(published, end, { periods: old, watched }))).toEqual(symptoms);
+  });
+
   it('a message that a partition has held up makes no earlier one look older', () => {
     const held = published.with(24, { ...published[24]!, sentMs: 0 });
     const watched = seen([7.5, 1, 8], [8.5, 9, 9], [9.5, 9, 10]);

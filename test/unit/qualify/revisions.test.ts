@@ -14,7 +14,7 @@ beforeEach(() => void vi.useFakeTimers({ now: 0 }));
 afterEach(() => void vi.useRealTimers());
 
 /** One poll a second follows the update. */
-function after(polls: readonly Third[]): Revisions {
+function after(polls: readonly Third[], leader = 'n1'): Revisions {
   const revisions = new Revisions(OLD, null);
   revisions.confirm(OLD);
   revisions.send(NEW);
@@ -24,6 +24,7 @@ function after(polls: readonly Third[]): Revisions {
     const configs = typeof third === 'string' ? [NEW, NEW] : [NEW, NEW, third];
     revisions.observe({
       furthest: () => ({ last: 0 }),
+      leaderOf: () => leader,
       answersEverywhere: configs.length === 3,
       restWasDownMs: third === 'silent' ? null : third === 'down' ? Date.now() : Infinity,
       copiesOf: () => new Map(configs.map((config, at) => [`n${at + 1}`, { config }])),
@@ -53,6 +54,47 @@ it.each<[string, Third[], number, number[][]]>([
   });
 });
 
+it('a server that runs without the update keeps the old limits only for itself, unless it leads', () => {
+  const lapsesOn = (leader: string): unknown =>
+    after([OLD, OLD, 'silent'], leader).periods(Infinity)[0]!.lapsesOn;
+  const spans = [{ fromMs: 1_000, untilMs: 3_000 }];
+  expect(lapsesOn('n1')).toEqual(new Map(Object.entries({ n1: spans, n2: spans })));
+  expect(lapsesOn('n3')).toEqual(new Map());
+});
+
+it('a mirror may have either mirror_direct, until its next update', () => {
+  const origin = new Revisions({ name: 'S' }, null);
+  const config = { name: 'M', mirror: { name: 'S' }, mirror_direct: false };
+  const mirror = new Revisions(config, origin);
+  mirror.confirm(config);
+  const direct = origin.send({ allow_direct: true }).config;
+  origin.confirm(direct);
+  origin.observe({
+    answersEverywhere: true,
+    furthest: () => ({ last: 0 }),
+    leaderOf: () => 'n1',
+    copiesOf: () => new Map([['n1', { config: direct }]]),
+  } as unknown as ClusterMonitor);
+  expect(mirror.outdatedKeys({ config: { ...config, mirror_direct: true } })).toEqual([]);
+  vi.advanceTimersByTime(1_000);
+  const updated = mirror.send({ description: 'a' }).config;
+  mirror.confirm({ ...updated, mirror_direct: true });
+  expect(mirror.outdatedKeys({ config: updated })).toEqual(['mirror_direct']);
+});
+
+it.each<[Json, Json]>([
+  [{ subject_delete_marker_ttl: 2e9 }, { subject_delete_marker_ttl: 0 }],
+  [{ max_consumers: 5 }, { max_consumers: -1 }],
+  [{ consumer_limits: { max_ack_pending: 1 } }, { consumer_limits: {} }],
+  [{ republish: { src: '>', dest: 'out.>' } }, { republish: null }],
+])('%j has to go after %j, whatever the servers confirm', (old, changes) => {
+  const revisions = new Revisions({ name: 'S', ...old }, null);
+  const { config } = revisions.send(changes);
+  revisions.confirm({ ...config, ...old });
+  expect(revisions.outdatedKeys({ config: { ...config, ...old } })).toEqual(Object.keys(old));
+  expect(revisions.outdatedKeys({ config })).toEqual([]);
+});
+
 it('notes the polls at which a copy lacks the update, and the end of each row', () => {
   const { lags } = after([OLD, OLD, 'down', 'down', OLD, NEW, NEW]);
   const rows = [...lags].map(([server, own]) => [server, own.map(({ hasFailed }) => hasFailed)]);
@@ -70,6 +112,7 @@ it.each<[string, number[], boolean]>([
     revisions.confirm(config);
     revisions.observe({
       furthest: () => ({ last: 9 }),
+      leaderOf: () => 'n1',
       copiesOf: () => new Map(own.map((last, at) => [`n${at + 1}`, { config, last }])),
     } as unknown as ClusterMonitor);
   }
