@@ -9,6 +9,7 @@ import { EARLIER, everywhere, type Checked, type Difference } from './check.js';
 import type { Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
+import type { ReportedCopy } from './misreports.js';
 import type { Watched } from './sightings.js';
 import { SourceCounts } from './source-counts.js';
 import { removalOf } from './source-limits.js';
@@ -29,11 +30,14 @@ export interface SourcesExpectation extends Pick<Watched, 'sightings' | 'strays'
   readonly subjectOf: (message: Published) => string | null;
   /** Whether it or a source writes delete markers, which take sequences and leave holes. */
   readonly hasMarkers: boolean;
-  /** Messages that were acknowledged before this time must have arrived. So must those that a later one has passed. */
+  /** Messages that were acknowledged before this time must have arrived. So must those that a copy has passed. */
   readonly dueMs: number;
 }
 
-export function checkSources(expectation: SourcesExpectation, copies: readonly Copy[]): Checked {
+export function checkSources(
+  expectation: SourcesExpectation,
+  copies: readonly (Copy & Partial<Pick<ReportedCopy, 'before'>>)[],
+): Checked {
   const hiddenIn = hiddenLossesOf(expectation);
   const differences: Difference[] = [];
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
@@ -46,6 +50,12 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
   for (const copy of copies) {
     const { server, held, upTo } = copy;
     const own = new Set(held.values());
+    const end = maxOf([0, ...held.keys(), copy.before?.last ?? 0]);
+    const passed = new Set(
+      copies.flatMap((each) =>
+        [...each.held].flatMap(([seq, message]) => (seq <= end ? [message] : [])),
+      ),
+    );
     const lostBefore = counts.lost;
     const mayRemove = removalOf(expectation, copy);
     for (const { name, selected, found, removedMs } of expectation.sources) {
@@ -58,7 +68,8 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
         const { acknowledgedMs = message.sentMs } = message;
         if (own.has(message)) counts.matched++;
         else if (seq === null || upTo < Infinity) continue;
-        else if (acknowledgedMs >= expectation.dueMs && seq > latest) continue;
+        else if (acknowledgedMs >= expectation.dueMs && seq > latest && !passed.has(message))
+          continue;
         else if (isRemoved(message, seq)) counts.removed++;
         else if (removedMs(seq) < Infinity && !arrived.has(message)) counts.overtaken++;
         else lost.set(message, seq);

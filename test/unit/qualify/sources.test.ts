@@ -320,3 +320,30 @@ it('a limit for each subject that comes later leaves room behind', () => {
   expect(checkedWith(limits, [8, 9]).differences).toEqual([]);
   expect(checkedWith(limits.slice(1), [8, 9]).differences).toMatchObject([{ symptom: 'lost' }]);
 });
+
+it.each([
+  [1, []],
+  [2, ['lost']],
+])('a follower at %i lacks the new message that its leader has as 2', (last, symptoms) => {
+  const selected = [1, 2].map((seq): Published => {
+    return { id: seq, subject: 'a', size: 16, sentMs: 100 * seq, seq };
+  });
+  const held = new Map(selected.map((message) => [message.seq!, message]));
+  const before = { first: 1, last, messages: 1, deleted: last - 1 };
+  const { differences } = checkSources(
+    {
+      sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
+      periods: [{ facts: factsOfConfig({ name: 'ALL' }), fromMs: 0, untilMs: 300 }],
+      subjectOf: ({ subject }) => subject,
+      sightings: new Map(),
+      strays: new Map(),
+      hasMarkers: true,
+      dueMs: 150,
+    },
+    [
+      { server: 'n1', held, upTo: Infinity },
+      { server: 'n2', held: new Map([[1, selected[0]!]]), upTo: Infinity, before },
+    ],
+  );
+  expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
