@@ -57,18 +57,30 @@ const MEASURES = {
       return bytes > limit;
     }).length;
   },
-  // A copy that catches up may count the age from then on. Upstream: filestore.go, startAgeChk.
-  max_age({ held, seen, readMs }, limitNs) {
-    const from = seen.findLastIndex(({ atMs }) => atMs + limitNs / 1e6 + EXPIRY_GRACE_MS < readMs);
-    const last = from < 0 ? 0 : minOf(seen.slice(from).map((each) => each.last));
-    // The messages of a workload can have a time of their own.
-    return [...held].filter(([seq, each]) => seq <= last && each.headerBytes === undefined).length;
-  },
+  max_age: ({ held, seen, readMs }, limitNs) =>
+    loadHeldSince(readMs - limitNs / 1e6 - EXPIRY_GRACE_MS, held, seen).length,
 } satisfies Record<string, Measure>;
 
 type Limit = keyof typeof MEASURES;
 
 const REMOVING = Object.keys(MEASURES) as Limit[];
+
+/**
+ * The sequences that a copy had before a time. One that catches up may count their age from then on.
+ * Upstream: filestore.go, startAgeChk.
+ */
+export function loadHeldSince(
+  sinceMs: number,
+  held: Copy['held'],
+  seen: readonly Sighting[],
+): number[] {
+  const from = seen.findLastIndex(({ atMs }) => atMs < sinceMs);
+  const last = from < 0 ? 0 : minOf(seen.slice(from).map((each) => each.last));
+  // The messages of a workload can have a time of their own.
+  return [...held].flatMap(([seq, each]) =>
+    seq <= last && each && each.headerBytes === undefined ? seq : [],
+  );
+}
 
 export function excessIn(
   copies: readonly (Copy & Pick<ReportedCopy, 'markers'>)[],

@@ -5,7 +5,8 @@ import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
 import { discardsOld } from '../verify/retention.js';
-import { factsOfConfig } from './config.js';
+import { factsOfConfig, limitOf } from './config.js';
+import { loadHeldSince } from './excess.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import { partsOf, type Obstacle } from './symptoms.js';
@@ -28,6 +29,8 @@ export class Leftovers {
   readonly #options: LeftoversOptions;
   /** In rising order, with the delete markers whose time is over. */
   readonly #spent: readonly number[];
+  /** By server, in rising order. */
+  readonly #expired: ReadonlyMap<string, readonly number[]>;
   /** By server: the last overdue message that it was seen to have removed. */
   readonly #cleared = new Map<string, number>();
 
@@ -35,6 +38,14 @@ export class Leftovers {
     this.#stream = stream;
     this.#seen = seen;
     this.#options = options;
+    const ageNs = maxOf(stream.revisions.possible.map((each) => limitOf(each, 'max_age')));
+    const dueMs = Date.now() - ageNs / 1e6;
+    this.#expired = new Map(
+      seen.copies.map(({ server, held }) => [
+        server,
+        loadHeldSince(dueMs, held, stream.watch.sightings.get(server) ?? []),
+      ]),
+    );
     const markers = stream.expiredMarkers.filter((seq) => !seen.held.has(seq));
     this.#spent = [...this.#spentIn(seen.held), ...markers].sort((one, other) => one - other);
   }
@@ -43,6 +54,20 @@ export class Leftovers {
   get total(): number {
     const copies = this.#options.monitor.copiesOf(this.#stream.name);
     return sumOf([...copies.values()], ({ messages }) => messages);
+  }
+
+  /** The load that had outlived `max_age` at the start of this wait. A copy that cannot be read now has none. */
+  async findExpired(): Promise<Obstacle | null> {
+    const { monitor, read } = this.#options;
+    for (const [server, seqs] of this.#expired) {
+      const { first = Infinity } = monitor.copiesOf(this.#stream.name).get(server) ?? {};
+      const range = { first: Math.max(first, seqs[0] ?? 1), last: seqs.at(-1) ?? 0 };
+      const now = range.first > range.last ? null : await read(server, range).catch(() => null);
+      const { length: amount } = seqs.filter((seq) => now?.has(seq));
+      const text = `${server} holds ${counted(amount, 'message')} beyond its max_age`;
+      if (amount > 0) return { symptom: 'lingering', amount, parts: ['max_age'], text };
+    }
+    return null;
   }
 
   /** Errors: timeout, originRefused. */

@@ -60,7 +60,7 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const fitting = inputs.flatMap((each) => new Room(each).fitting).filter(isSelected);
   const stored = fitting.filter(({ seq }) => seq !== null);
   const own = new Room(stream);
-  const updates = stalled(updatesOf(stream), false);
+  const updates = stalled(updatesOf(stream), true);
   if (stream.origin === null) {
     // Its parts stall together with its load, so they share one reason.
     const all = stalled(loadOf(stream, fitting, own.rightlyRefused));
@@ -115,12 +115,12 @@ function loadOf(
 }
 
 /** `lifecycle` publishes nothing, so no limit refuses it. */
-function workloadsOf({ workloads, steps }: TestedStream, room: Room): Duty[] {
+function workloadsOf({ steps }: TestedStream, room: Room): Duty[] {
   const { fitsWorkloads, fullFromMs } = room;
   const isAnswered = ({ atMs, failure = '' }: Attempt): boolean =>
     atMs >= fullFromMs && (FULL_REFUSAL.test(failure) || failure === NOTHING_TO_REMOVE);
-  return [...workloads].map(([name, client]) => {
-    const attempts = (steps.get(client) ?? []).map((each) => {
+  return [...steps].map(([name, own]) => {
+    const attempts = own.map((each) => {
       const isTooLarge = name !== 'lifecycle' && !fitsWorkloads(each.atMs);
       return isTooLarge || isAnswered(each) ? { ...each, hasFailed: false } : each;
     });
@@ -130,11 +130,15 @@ function workloadsOf({ workloads, steps }: TestedStream, room: Room): Duty[] {
 }
 
 /** A restart can give a replica the update that it has ignored. */
-function updatesOf({ revisions }: TestedStream): Duty[] {
-  return [...revisions.lags].map(([server, attempts]) => {
+function updatesOf({ revisions, updates }: TestedStream): Duty[] {
+  const lags = [...revisions.lags].map(([server, attempts]): Duty => {
     const text = `its copy on ${server} lacked a confirmed update`;
     return { symptom: 'outdated', parts: ['pauses'], text, attempts };
   });
+  // The servers may be right to refuse an update that they never take.
+  const attempts = [...updates.values()].filter((own) => own.at(-1)?.hasFailed === false).flat();
+  const parts = ['pauses of updates'];
+  return [...lags, { symptom: 'unavailable', parts, text: 'it took no update', attempts }];
 }
 
 /** @param endsMs  from then on no message is due that was sent before */

@@ -29,8 +29,6 @@ const UNIQUE_EVERY = 5;
 const SAMPLE_MAX = 20;
 /** A series has this pause between its rounds, so that it also meets refusals that come and go. */
 const ROUND_PAUSE_MS = 100;
-/** After this many bytes, a series goes on with the smallest size. */
-const SERIES_BYTES_MAX = 16 * 2 ** 20;
 
 const MESSAGE_ID = 'Nats-Msg-Id';
 const DUPLICATE = 'duplicate';
@@ -49,7 +47,20 @@ export type Draft = Pick<Published, 'subject' | 'size'>;
 /** Returns what a stream has room for, in place of these messages that are to be sent at once. */
 export type Fit = (drafts: readonly Draft[]) => Promise<readonly Draft[]>;
 
-const AS_THEY_ARE: Fit = (drafts) => Promise.resolve(drafts);
+/** How a part of the load is sent after the faults. */
+export interface Way {
+  /** The stream has no room for a larger message. */
+  readonly sizeMax: number;
+  readonly fit?: Fit;
+  /** They take turns, one round each. Default: the run's own connection. */
+  readonly entrances?: readonly Entrance[];
+}
+
+export interface Series {
+  readonly length: number;
+  /** After this many bytes, it goes on with the smallest size. */
+  readonly bytesMax: number;
+}
 
 export interface Sent {
   readonly message: Published;
@@ -84,6 +95,10 @@ export class Publisher {
     this.#ledger = ledger;
     this.#load = load;
     this.#prng = prng;
+  }
+
+  get sizes(): readonly number[] {
+    return this.#load.sizes;
   }
 
   /** The sizes of the load of which a message was acknowledged. */
@@ -128,10 +143,8 @@ export class Publisher {
   /**
    * Publishes a sample of the load at once, with each of its sizes and subjects. Returns a message
    * that was not acknowledged; null: all were, apart from those of `neverAccepted`.
-   *
-   * @param sizeMax  the stream has no room for a larger message
    */
-  async sample(sizeMax: number, fit = AS_THEY_ARE): Promise<Published | null> {
+  async sample({ sizeMax, fit, entrances = [] }: Way): Promise<Published | null> {
     const { rate, wildcards } = this.#load;
     const sizes = [...new Set(this.#load.sizes)].filter((size) => size <= sizeMax);
     const subjects = [...new Set(this.#load.subjects)];
@@ -141,36 +154,38 @@ export class Publisher {
       subject: subjects[at % subjects.length]!,
       size: sizes[at % sizes.length] ?? SIZE_MIN,
     }));
-    return await this.#refusedOf(await fit(drafts));
+    return await this.#refusedOf((await fit?.(drafts)) ?? drafts, entrances[0]);
   }
 
-  /** As `sample`, but with this many messages of the ordinary load. It ends at the first refusal, or when none fits. */
+  /** As `sample`, but with the ordinary load. It ends at the first refusal, or when none fits. */
   async series(
-    length: number,
-    sizeMax: number,
+    { length, bytesMax }: Series,
+    { sizeMax, fit, entrances = [] }: Way,
     signal: AbortSignal,
-    fit = AS_THEY_ARE,
   ): Promise<Published | null> {
     const sizes = this.#load.sizes.filter((size) => size <= sizeMax);
     let bytes = 0;
     const next = (): Draft => {
-      const hasRoom = sizes.length > 0 && bytes < SERIES_BYTES_MAX;
+      const hasRoom = sizes.length > 0 && bytes < bytesMax;
       const size = hasRoom ? this.#prng.pick('size', sizes) : SIZE_MIN;
       bytes += size;
       return { subject: this.nextSubject(), size };
     };
-    for (let sent = 0; sent < length; sent += SAMPLE_MAX) {
+    for (let round = 0; round * SAMPLE_MAX < length; round++) {
       await passes(ROUND_PAUSE_MS, signal);
       refuseIfEnded(signal);
-      const drafts = await fit(Array.from({ length: SAMPLE_MAX }, next));
-      const refused = await this.#refusedOf(drafts);
+      const wanted = Array.from({ length: SAMPLE_MAX }, next);
+      const drafts = (await fit?.(wanted)) ?? wanted;
+      const refused = await this.#refusedOf(drafts, entrances[round % entrances.length]);
       if (refused !== null || drafts.length === 0) return refused;
     }
     return null;
   }
 
-  async #refusedOf(drafts: readonly Draft[]): Promise<Published | null> {
-    const sent = await Promise.all(drafts.map(({ subject, size }) => this.publish(subject, size)));
+  async #refusedOf(drafts: readonly Draft[], entrance?: Entrance): Promise<Published | null> {
+    const sent = await Promise.all(
+      drafts.map(({ subject, size }) => this.publish(subject, size, entrance)),
+    );
     const never = new Map(this.neverAccepted);
     return sent.find(({ seq, size }) => seq === null && !never.has(size)) ?? null;
   }
@@ -204,13 +219,6 @@ export class Publisher {
       markers.push(message);
     }
     this.markers = markers;
-    return true;
-  }
-
-  /** Whether the stream acknowledges a small message on each subject that is sent on this connection. */
-  async isReachedBy(connection: Entrance): Promise<boolean> {
-    for (const subject of new Set(this.#load.subjects))
-      if ((await this.publish(subject, SIZE_MIN, connection)).seq === null) return false;
     return true;
   }
 

@@ -2,28 +2,35 @@
  * Waits after the faults until a stream takes its load again, and its clients are served. Each wait
  * returns what stood in its way; null: nothing did.
  */
+import { getOrInsert } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
-import { numberOf, objectOf } from '../base/json.js';
+import { objectOf } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { passes } from '../io/waits.js';
 import { POLL_MS } from '../testbed/monitor.js';
-import type { Entrances } from './entrances.js';
+import { limitOf } from './config.js';
+import type { Entrance, Entrances } from './entrances.js';
 import type { Published } from './ledger.js';
 import { RECORD_BYTES_MAX } from './limits.js';
-import type { Fit } from './publisher.js';
+import type { Way } from './publisher.js';
 import { Replicas } from './replicas.js';
 import { Room } from './room.js';
 import { StallWatch, THOUSANDTHS, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import { FINAL_AFTER_MS } from './workloads/consumer.js';
+import type { WorkloadName } from './workloads/list.js';
+import { recorded } from './workloads/load.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 /**
  * Messages in a row. A stream that refuses one in 20 takes the first number once in four million
  * attempts. One that refuses one in 100 takes the second once in 20,000.
  */
-const SERIES = { first: 300, afterRefusal: 1_000 };
+const SERIES = {
+  first: { length: 300, bytesMax: 16 * 2 ** 20 },
+  afterRefusal: { length: 1_000, bytesMax: 128 * 2 ** 20 },
+};
 /** After this many attempts that a stream took in part, one that is shorter than a series proves nothing. */
 const PARTLY_TAKEN_MAX = 3;
 /** Steps of a workload in a row. One that fails one in 10 takes them once in 200 attempts. */
@@ -61,7 +68,7 @@ export class Recovery {
 
   /** Lifts the limits at which it refuses messages. */
   async lift(): Promise<Obstacle | null> {
-    const { lifts } = this.#stream;
+    const { lifts } = new Room(this.#stream);
     if (lifts === null) return null;
     this.replicas.servers = null;
     return await this.#watch.until(async () => {
@@ -81,16 +88,16 @@ export class Recovery {
     const partlyTaken: Obstacle[] = [];
     const attempt = async (): Promise<Obstacle | null> => {
       const [room, from] = [new Room(this.#stream), ledger.messages.length];
-      const fit: Fit = (drafts) => room.fit(drafts, admin);
-      const length = room.makesRoom || isCopied ? 0 : SERIES.first;
+      const way: Way = { sizeMax: room.sizeMax, fit: (drafts) => room.fit(drafts, admin) };
+      const hasSeries = !room.makesRoom && !isCopied;
       const refused =
-        (await publisher.sample(room.sizeMax, fit)) ??
-        (await publisher.series(length, room.sizeMax, signal, fit));
+        (await publisher.sample(way)) ??
+        (hasSeries ? await publisher.series(SERIES.first, way, signal) : null);
       const sent = ledger.messages.slice(from);
       if (refused === null) {
         for (const { size, isRejected } of sent)
           if (isRejected === true) this.#refusedSizes.add(size);
-        const isLucky = partlyTaken.length >= PARTLY_TAKEN_MAX && sent.length < SERIES.first;
+        const isLucky = partlyTaken.length >= PARTLY_TAKEN_MAX && sent.length < SERIES.first.length;
         return isLucky ? { ...partlyTaken.at(-1)!, isFinal: true } : null;
       }
       const what = `a message of ${counted(refused.size, 'byte')} within its limits`;
@@ -130,13 +137,15 @@ export class Recovery {
     return this.#watch.until(() => this.#mark(1));
   }
 
-  /** Waits until it takes a message through each server. */
+  /** Waits until it takes a sample of its load through each server. */
   async everyEntrance({ connections }: Entrances): Promise<Obstacle | null> {
     const { publisher } = this.#stream;
     const attempt = async (): Promise<Obstacle | null> => {
       for (const [server, connection] of connections) {
-        if (!(await publisher.isReachedBy(connection))) {
-          const text = `it takes no messages through ${server} (${publisher.lastError})`;
+        if (
+          (await publisher.sample({ sizeMax: this.#sizeMax, entrances: [connection] })) !== null
+        ) {
+          const text = `it does not take its load through ${server} (${publisher.lastError})`;
           return await this.#watch.unavailable(text, { parts: ['routes'] });
         }
         connections.delete(server);
@@ -148,15 +157,15 @@ export class Recovery {
 
   /** Waits until it takes a sample of its load, with each size and subject. */
   sample(): Promise<Obstacle | null> {
-    return this.#untilTaken((sizeMax) => this.#stream.publisher.sample(sizeMax));
+    return this.#untilTaken((sizeMax) => this.#stream.publisher.sample({ sizeMax }));
   }
 
   /** Waits until it takes a series that is too long for luck. */
-  series(): Promise<Obstacle | null> {
+  series(entrances: readonly Entrance[] = []): Promise<Obstacle | null> {
     let attempts = 0;
     return this.#untilTaken((sizeMax) => {
-      const length = attempts++ === 0 ? SERIES.first : SERIES.afterRefusal;
-      return this.#stream.publisher.series(length, sizeMax, this.#options.signal);
+      const series = attempts++ === 0 ? SERIES.first : SERIES.afterRefusal;
+      return this.#stream.publisher.series(series, { sizeMax, entrances }, this.#options.signal);
     });
   }
 
@@ -190,13 +199,14 @@ export class Recovery {
   }
 
   #untilStepped(
-    name: string,
+    name: WorkloadName,
     load: Client['load'],
     nextLength: () => number,
   ): Promise<Obstacle | null> {
+    const steps = getOrInsert(this.#stream.steps, name, () => []);
     const attempt = async (): Promise<Obstacle | null> => {
       for (let left = nextLength(); left > 0; left--) {
-        const failure = (await load?.step()) ?? null;
+        const failure = load ? await recorded(load.step, steps) : null;
         if (failure !== null)
           return await this.#watch.unavailable(`${name} fails (${failure})`, { parts: [name] });
       }
@@ -256,11 +266,10 @@ export class Recovery {
 
   /** A part of the load that it takes is no progress, since more would follow. */
   #untilTaken(publish: (sizeMax: number) => Promise<Published | null>): Promise<Obstacle | null> {
-    const { publisher, config, ledger } = this.#stream;
+    const { publisher, ledger } = this.#stream;
     const from = ledger.messages.length;
-    const room = numberOf(config['max_bytes']);
     const attempt = async (): Promise<Obstacle | null> => {
-      const refused = await publish(room > 0 ? room - RECORD_BYTES_MAX : Infinity);
+      const refused = await publish(this.#sizeMax);
       if (refused === null) return null;
       const what = `its load, such as a message of ${counted(refused.size, 'byte')}`;
       const text = `it does not take ${what} (${publisher.lastError})`;
@@ -270,6 +279,10 @@ export class Recovery {
       });
     };
     return this.#watch.until(attempt, () => 0);
+  }
+
+  get #sizeMax(): number {
+    return limitOf(this.#stream.config, 'max_bytes') - RECORD_BYTES_MAX;
   }
 
   async #mark(subjects?: number): Promise<Obstacle | null> {

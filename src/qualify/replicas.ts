@@ -117,11 +117,17 @@ export class Replicas {
     const { servers } = this;
     if (servers === null || this.#stream.hasLeftovers) return null;
     const leftovers = new Leftovers(this.#stream, seen, { admin, monitor, servers, read });
-    const obstacle = await this.#watch.until(
-      () => this.#watch.orUnavailable(leftovers.find()),
-      () => -leftovers.total,
-      CLEAN_UP_STALLS * stallAtMostMs.copies,
-    );
+    const obstacle =
+      (await this.#watch.until(
+        () => leftovers.findExpired(),
+        () => 0,
+        EXPIRY_GRACE_MS,
+      )) ??
+      (await this.#watch.until(
+        () => this.#watch.orUnavailable(leftovers.find()),
+        () => -leftovers.total,
+        CLEAN_UP_STALLS * stallAtMostMs.copies,
+      ));
     this.#stream.hasLeftovers = obstacle !== null;
     return obstacle;
   }

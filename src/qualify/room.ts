@@ -6,7 +6,8 @@ import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { discardsOld } from '../verify/retention.js';
-import { factsOfConfig, FULL_REFUSAL, limitOf, mayRefuse, type Usage } from './config.js';
+import { factsOfConfig, FULL_REFUSAL, limitOf, mayRefuse, refusingLimits } from './config.js';
+import type { Usage } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
 import type { Draft } from './publisher.js';
@@ -17,6 +18,8 @@ import type { TestedStream } from './stream.js';
 const WORKLOAD_SIZE_MAX = 256;
 /** More messages than one step of every workload publishes. */
 const STEP_MESSAGES_MAX = 200;
+/** More messages than all checks after the faults publish. */
+const CHECK_MESSAGES_MAX = 100_000;
 
 function sizeMaxOf(config: Json): number {
   return Math.min(limitOf(config, 'max_bytes') - RECORD_BYTES_MAX, limitOf(config, 'max_msg_size'));
@@ -86,6 +89,21 @@ export class Room {
     const { messages, bytes } = this.#usageWith(drafts, state);
     const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
     return this.sizeMax >= WORKLOAD_SIZE_MAX && this.#allows(usage);
+  }
+
+  /** The changes that lift the limits at which it refuses messages; null: the checks reach no such limit. */
+  get lifts(): Json | null {
+    const { revisions, publisher } = this.#stream;
+    this.#countNew();
+    const ofMessage =
+      maxOf([this.#largest, WORKLOAD_SIZE_MAX, ...publisher.sizes]) + RECORD_BYTES_MAX;
+    const messages = this.#sizes.length + CHECK_MESSAGES_MAX;
+    const usage = { messages, bytes: messages * ofMessage, ofSubject: messages, ofMessage };
+    const lifts = revisions.possible.flatMap((config) => [...refusingLimits(config).values()]);
+    const isNear = (config: Json): boolean =>
+      ofMessage > limitOf(config, 'max_msg_size') || mayRefuse(config, usage);
+    if (lifts.length === 0 || !revisions.possible.some(isNear)) return null;
+    return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
   }
 
   /** Whether a new message can take the place of an old one. */

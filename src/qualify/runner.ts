@@ -1,5 +1,5 @@
 /** Starts the servers, publishes through the faults, and then gives each stream its own verdict. */
-import { minOf, pushAll } from '../base/collections.js';
+import { getOrInsert, minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import type { Json } from '../base/json.js';
 import { createPrng } from '../base/prng.js';
@@ -254,8 +254,16 @@ export class Runner {
     const signal = this.#signal;
     const stop = new AbortController();
     const origins = streams.filter(({ origin }) => origin === null);
-    const publishing: Promise<void>[] = streams.flatMap(({ clients, steps }) =>
-      clients.map(async (each) => void steps.set(each, await runLoad(each, stop.signal))),
+    const publishing = streams.flatMap(({ workloads, steps }) =>
+      [...workloads].flatMap(([name, { load }]) =>
+        load === undefined
+          ? []
+          : runLoad(
+              load,
+              getOrInsert(steps, name, () => []),
+              stop.signal,
+            ),
+      ),
     );
     Object.assign(this.#disturbances, { areOn: true, beganMs: Date.now() });
     const started = origins.map(

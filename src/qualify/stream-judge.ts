@@ -26,7 +26,7 @@ import {
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
-import { SKIPPABLE } from './untested.js';
+import { LIFTED, SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 /** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
@@ -86,13 +86,14 @@ export class StreamJudge {
   /** @param nth  the reading that follows */
   async lift(nth: number): Promise<void> {
     this.#passed(this.#recovery.replicas.overwritten);
-    if (nth === 1 && this.stream.lifts !== null) await this.#inspect();
+    if (nth === 1 && new Room(this.stream).lifts !== null) await this.#inspect();
     this.#isOpen &&= this.#passed(await this.#recovery.lift());
   }
 
   /** An update can repair what the faults have damaged, so all that its limits allow comes before it. */
   async #inspect(): Promise<void> {
     const { workloads, untested } = this.stream;
+    untested.push(LIFTED);
     this.#passed(await this.#recovery.replicas.inspect());
     this.#isOpen = this.#recovery.replicas.servers !== null;
     const read = (): Promise<Reading> => this.#copies.readEarly();
@@ -106,10 +107,21 @@ export class StreamJudge {
     const mayBeStuck = this.stream.hasMarkers && new Room(this.stream).mayBeFull;
     if (seen !== null && !mayBeStuck)
       this.#passed(await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
-    if (await this.#recovery.hasRoomForSteps()) await this.#step();
-    else if ([...workloads.keys()].some((name) => name !== 'lifecycle'))
-      untested.push('the workloads within the limits');
+    const writers = [...workloads].flatMap(([name, each]) => (name === 'lifecycle' ? [] : each));
+    if (await this.#recovery.hasRoomForSteps()) {
+      await this.#step();
+      if (writers.length > 0) await this.#auditWithinLimits(writers);
+    } else if (writers.length > 0) untested.push('the workloads within the limits');
     this.#passed(await this.#recovery.loadWithinLimits());
+  }
+
+  /** Only a later message shows that every replica has come to their last request. */
+  async #auditWithinLimits(clients: readonly Client[]): Promise<void> {
+    if (!this.#passed(await this.#recovery.mark()) || !this.#passed(await this.#catchUp())) return;
+    const { copies, checked } = await this.#copies.read(null);
+    const seen = seenIn(copies, checked, this.stream);
+    const found = seen === null ? [] : await this.#recovery.proofs(seen, clients);
+    this.#earlier = mergedReasons(this.#earlier, found.map(symptomOf));
   }
 
   async #step(): Promise<void> {
@@ -123,16 +135,22 @@ export class StreamJudge {
     if (!this.#isOpen) return;
     const takesLoad = !this.#earlier.some((each) => each.symptom && each.parts?.includes('load'));
     if (takesLoad) {
-      const load = nth === SERIES_READING ? this.#recovery.series() : this.#recovery.sample();
-      const isTaken = this.#passed(await load);
+      const isTaken = this.#passed(
+        await (nth === SERIES_READING ? this.#series() : this.#recovery.sample()),
+      );
       this.#owesSeries = isTaken && nth < SERIES_READING;
-      if (isTaken && nth === SERIES_READING)
-        this.#passed(await this.#recovery.everyEntrance(this.#options.entrances));
     }
     if (nth === 1) await this.#step();
     const stalled = this.#stalls.flatMap(({ parts = [] }) => parts);
     if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
     this.#isOpen = this.#passed(await this.#recovery.mark());
+  }
+
+  /** It goes through all servers in turn, unless one of them fails by itself. */
+  async #series(): Promise<Obstacle | null> {
+    const { entrances } = this.#options;
+    const isReached = this.#passed(await this.#recovery.everyEntrance(entrances));
+    return await this.#recovery.series(isReached ? [...entrances.connections.values()] : []);
   }
 
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */

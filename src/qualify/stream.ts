@@ -1,5 +1,5 @@
 /** One stream of a run: its clients, and the messages that it should hold. */
-import { maxOf, minOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
@@ -47,6 +47,7 @@ import { Revisions } from './revisions.js';
 import { StreamWatch } from './watch.js';
 import { TestedConsumer } from './workloads/consumer.js';
 import { WORKLOADS, type WorkloadName } from './workloads/list.js';
+import { recorded } from './workloads/load.js';
 import { Retention } from './workloads/retention.js';
 import type { Attempt, Client, Context } from './workloads/workload.js';
 
@@ -92,8 +93,10 @@ export class TestedStream {
   readonly workloads: ReadonlyMap<WorkloadName, Client>;
   /** Its consumers, its workloads, and the rule of its retention. */
   readonly clients: readonly Client[];
-  /** Those of each client during the faults. */
-  readonly steps = new Map<Client, readonly Attempt[]>();
+  /** Those of each workload. */
+  readonly steps = new Map<WorkloadName, Attempt[]>();
+  /** The attempts at each update, by its changes. */
+  readonly updates = new Map<string, Attempt[]>();
   readonly revisions: Revisions;
   readonly watch: StreamWatch;
   readonly alterations: Alterations;
@@ -330,17 +333,11 @@ export class TestedStream {
   update(changes: Json, monitor: ClusterMonitor): Promise<string | null> {
     const updated = this.#updating.then(() => {
       this.revisions.noteOverwritten(monitor);
-      return this.#update(changes);
+      const attempts = getOrInsert(this.updates, JSON.stringify(changes), () => []);
+      return recorded(() => this.#update(changes), attempts);
     });
     this.#updating = updated.catch(() => undefined);
     return updated;
-  }
-
-  /** The changes that lift the limits at which it refuses messages; null: it has no such limit. */
-  get lifts(): Json | null {
-    const lifts = this.revisions.possible.flatMap((config) => [...refusingLimits(config).values()]);
-    if (lifts.length === 0) return null;
-    return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
   }
 
   async #update(changes: Json): Promise<string | null> {

@@ -48,6 +48,7 @@ const WHEN_FULL = 'the refusals';
 const REPEATED = 'redeliveries';
 const CONSUMER_KEY = "the consumers' ";
 export const SEVERAL_BLOCKS = 'several storage blocks';
+export const LIFTED = 'the later checks within the limits';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -57,6 +58,7 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
+  [LIFTED, ' (the update that lifts them can repair damage)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
 ]);
 /** Checks that the course of a run can prevent. */

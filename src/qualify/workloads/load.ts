@@ -1,18 +1,21 @@
-/** Runs the steps of a workload during the faults. */
+/** Runs the steps of a workload, and records their outcomes. */
 import { passes } from '../../io/waits.js';
 import type { Attempt, Client } from './workload.js';
 
+type Load = NonNullable<Client['load']>;
+
 /** Resolves after the signal, when every step has its outcome. */
-export async function runLoad({ load }: Client, signal: AbortSignal): Promise<Attempt[]> {
-  if (load === undefined) return [];
-  const attempts: Attempt[] = [];
+export async function runLoad(load: Load, attempts: Attempt[], signal: AbortSignal): Promise<void> {
   const work = async (): Promise<void> => {
-    while (await passes(load.everyMs, signal)) {
-      const atMs = Date.now();
-      const failure = await load.step();
-      attempts.push({ atMs, hasFailed: failure !== null, ...(failure !== null && { failure }) });
-    }
+    while (await passes(load.everyMs, signal)) await recorded(load.step, attempts);
   };
   await Promise.all(Array.from({ length: load.atOnce }, work));
-  return attempts;
+}
+
+/** Adds a step to the attempts. Returns why it did not succeed; null: it did. */
+export async function recorded(step: Load['step'], attempts: Attempt[]): Promise<string | null> {
+  const atMs = Date.now();
+  const failure = await step();
+  attempts.push({ atMs, hasFailed: failure !== null, ...(failure !== null && { failure }) });
+  return failure;
 }

@@ -10,7 +10,7 @@ import { changedKeys } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { Inventory } from '../../../src/qualify/inventory.js';
 import { MARKER_HEADER } from '../../../src/qualify/ledger.js';
-import type { ReadCopy } from '../../../src/qualify/leftovers.js';
+import { Leftovers, type ReadCopy } from '../../../src/qualify/leftovers.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
 import { Room } from '../../../src/qualify/room.js';
@@ -950,4 +950,40 @@ it('a stream has to take the sizes that an update has allowed', async () => {
   const { stream, monitor } = await afterFaults({ max_msg_size: 200 });
   await stream.update({ max_msg_size: 8_192 }, monitor);
   expect(new Room(stream).sizeMax).toBe(8_192);
+});
+
+it.each<[Json, Json | null]>([
+  [{ max_msg_size: 2 ** 20 }, null],
+  [{ max_msg_size: 1_024 }, { max_msg_size: -1 }],
+  [{ discard: 'new', max_bytes: 2 ** 30 }, null],
+  [
+    { discard: 'new', max_msgs: 50_000 },
+    { max_msgs: -1, max_bytes: -1 },
+  ],
+])('%j is lifted by %j', async (limits, lifts) => {
+  expect(new Room((await afterFaults(limits)).stream).lifts).toEqual(lifts);
+});
+
+it.each([
+  [61, 1],
+  [1, undefined],
+])('a copy keeps a message of %i s with a max_age of a minute', async (ageS, amount) => {
+  const { stream, monitor, admin } = await afterFaults({ max_age: 60e9 });
+  const atMs = Date.now() - 1_000 * ageS;
+  const held = new Map([[1, stream.ledger.add('S', 16, atMs)]]);
+  const state = { first: 1, last: 1, messages: 1 };
+  stream.watch.sightings.set('n1', [{ ...state, atMs }]);
+  Object.assign(monitor, { copiesOf: () => new Map([['n1', state]]) });
+  const seen = { ...NOTHING, copies: [{ server: 'n1', held, upTo: Infinity }] };
+  const read = (): Promise<typeof held> => Promise.resolve(held);
+  const leftovers = new Leftovers(stream, seen, { admin, monitor, servers: ['n1'], read });
+  expect((await leftovers.findExpired())?.amount).toBe(amount);
+});
+
+it('the steps after the load count toward a stall', async () => {
+  const { stream, recovery } = await afterFaults({});
+  const step = (): Promise<string> => Promise.resolve('store is closed');
+  Object.assign(stream, { workloads: new Map([['batches', { load: { step } }]]) });
+  await recovery.steps();
+  expect(stream.steps.get('batches')![0]).toMatchObject({ failure: 'store is closed' });
 });

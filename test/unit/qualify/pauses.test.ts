@@ -18,6 +18,7 @@ type Part =
   | 'redelivery'
   | 'confirmation'
   | 'update'
+  | 'refused update'
   | 'mirror';
 
 interface Given {
@@ -120,8 +121,8 @@ function symptomsOf(part: Part, given: Given): string[] {
       ]),
     },
     markers: new Map(given.isMarked === true ? messages.map(({ id }) => [id + 1, {}]) : []),
-    workloads: new Map([[given.workload ?? 'deletes', origin]]),
-    steps: new Map([[origin, attempts('workload')]]),
+    updates: new Map([['{}', attempts('refused update')]]),
+    steps: new Map([[given.workload ?? 'deletes', attempts('workload')]]),
     consumers: [
       {
         name: 'books',
@@ -164,6 +165,10 @@ it.each<[Part, Given, Given]>([
   ]);
 });
 
+it('the servers may be right to refuse an update that they never take', () => {
+  expect(symptomsOf('refused update', { pause: [75, 150] })).toEqual([]);
+});
+
 it('a mirror that a new limit blocks has not stalled', () => {
   const given = { limits: { max_msg_size: 100 }, limitsFromMs: 25_000 };
   expect(symptomsOf('mirror', given)).toEqual([]);
@@ -184,6 +189,8 @@ const SYMPTOMS = Object.entries({
   delivery: 'undelivered',
   redelivery: 'undelivered',
   confirmation: 'unavailable',
+  update: 'outdated',
+  'refused update': 'unavailable',
   mirror: 'stuck',
 }) as [Part, string][];
 

@@ -5,11 +5,12 @@ import { numberOf, objectOf } from '../../../../src/base/json.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import { NatsServer } from '../../../../src/nats/servers/server.js';
-import { SIZE_MIN, type Identify } from '../../../../src/qualify/ledger.js';
+import type { Identify } from '../../../../src/qualify/ledger.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
 import { Recovery } from '../../../../src/qualify/recovery.js';
 import { Replicas } from '../../../../src/qualify/replicas.js';
 import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
+import { Room } from '../../../../src/qualify/room.js';
 import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import { SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
@@ -25,7 +26,7 @@ function misread(stream: TestedStream): Identify {
   let swaps = 0;
   return (found) => {
     const { seq } = found;
-    if (name === 'LIFTED' && seq === 1 && stream.lifts !== null) return undefined;
+    if (name === 'LIFTED' && seq === 1 && new Room(stream).lifts !== null) return undefined;
     if (name === 'SWAPPED' && seq === 2 && swaps++ === 0) return ledger.messages[0];
     if ((name === 'SERIES' && seq === 300) || (name === 'MIRROR' && seq === 1)) return undefined;
     return identify(found);
@@ -41,7 +42,7 @@ onServers('the readings of a stream', () => {
     const failure = { symptom: 'unavailable', parts: ['batches'], text: 'batches fails' } as const;
     vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
     const streams = [
-      { name: 'LIFTED', max_msg_size: 65_536 },
+      { name: 'LIFTED', max_msg_size: 1_024 },
       { name: 'SWAPPED' },
       { name: 'SERIES' },
       { name: 'MIRROR', mirror: { name: 'SERIES' } },
@@ -56,19 +57,17 @@ onServers('the readings of a stream', () => {
     });
   });
 
-  it('follow a load on both sides of a partition, and a message through each server', async () => {
+  it('follow a load on both sides of a partition, and a series through each server', async () => {
     const publish = vi.spyOn(Publisher.prototype, 'publish');
     const { summary } = await runHarmed({
       streams: [{ config: { name: 'S', num_replicas: 3 } }],
       faults: [{ partition: 'isolate:leader', at: '100ms', for: '2s' }],
     });
-    const serversOf = (isSmall: boolean): Set<string | undefined> =>
-      new Set(
-        publish.mock.calls.flatMap(([, size, connection]) =>
-          connection !== undefined && (size === SIZE_MIN) === isSmall ? connection.getServer() : [],
-        ),
-      );
-    expect([summary.verdict, serversOf(false).size, serversOf(true).size]).toEqual(['held', 3, 3]);
+    const ofCalls = (calls: typeof publish.mock.calls): number =>
+      new Set(calls.flatMap(([, , connection]) => connection?.getServer() ?? [])).size;
+    const { calls } = publish.mock;
+    const sizes = [calls.slice(0, -360), calls.slice(-300)].map(ofCalls);
+    expect([summary.verdict, ...sizes]).toEqual(['held', 3, 3]);
     const shown = {
       color: false,
       details: false,
@@ -91,13 +90,21 @@ onServers('the readings of a stream', () => {
     expect(summary.faults.map(({ deposed }) => deposed)).toEqual([[], ['S']]);
   });
 
-  it('find a server whose clients do not reach a stream', async () => {
-    const isReachedBy = vi.spyOn(Publisher.prototype, 'isReachedBy');
-    isReachedBy.mockImplementation(({ info }) => Promise.resolve(info?.server_name !== 'n2'));
-    const streams = [{ config: { name: 'S' } }];
+  it('find a server whose clients do not reach new subjects of a stream', async () => {
+    const { publish } = Publisher.prototype;
+    vi.spyOn(Publisher.prototype, 'publish').mockImplementation(function (
+      this: Publisher,
+      subject,
+      size,
+      way,
+    ) {
+      const isLost = way?.info?.server_name === 'n2' && subject.includes('once');
+      return publish.call(this, isLost ? 'nowhere' : subject, size, way);
+    });
+    const streams = [{ config: { name: 'S', subjects: ['s.*'] } }];
     const { summary } = await runHarmed({ streams, expect: { stallAtMost: '5s' } });
     expect(summary.streams[0]!.reasons).toEqual([
-      expect.stringContaining('it takes no messages through n2'),
+      expect.stringContaining('it does not take its load through n2'),
     ]);
   });
 
@@ -131,7 +138,7 @@ onServers('the readings of a stream', () => {
     early.mockImplementation(async function (this: StreamCopies) {
       return { ...(await this.read(null, true)), failures: ['n1 could not be read'] };
     });
-    const streams = [{ config: { name: 'LIFTED', max_msg_size: 65_536 } }];
+    const streams = [{ config: { name: 'LIFTED', max_msg_size: 1_024 } }];
     const { summary } = await runHarmed({ servers: 1, streams });
     expect(summary.notTested.join()).toContain('the content within the limits');
   });
