@@ -51,8 +51,6 @@ const OPTIONAL = [
   'subject_transform',
   'subjects',
 ];
-/** No server puts a value of its own in place of one that was cleared. */
-const WITHOUT_DEFAULT = ['metadata', 'placement', 'republish', 'subject_delete_marker_ttl'];
 /** Servers set these as delete markers and schedules need them. */
 const SET_FOR_ROLLUPS = ['allow_msg_ttl', 'allow_rollup_hdrs', 'deny_purge'];
 /** After a change of these, earlier messages could not be recognised. */
@@ -231,9 +229,10 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
 /** A server may add defaults to a mapping, but not to `metadata`. */
 function wantedOf(key: string, sent: Json, answer: Json): unknown {
   const inner = sent[key];
+  // Where these are cleared, no server puts a default of its own.
   if (key === 'max_consumers' && key in sent) return Math.max(0, numberOf(inner)) || -1;
-  if (key === 'consumer_limits' && key in sent) return inner;
-  if (WITHOUT_DEFAULT.includes(key) && key in sent && !isSet(inner)) return undefined;
+  if (['consumer_limits', 'subject_delete_marker_ttl'].includes(key) && key in sent) return inner;
+  if (inner === null && ['metadata', 'placement', 'republish'].includes(key)) return undefined;
   if (!isObject(inner)) return isBinding(sent, key) ? inner : answer[key];
   // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.
   if (key === 'republish' && inner['dest'] === '>') return answer[key];

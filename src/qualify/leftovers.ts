@@ -31,6 +31,7 @@ export class Leftovers {
   readonly #spent: readonly number[];
   /** By server, in rising order. */
   readonly #expired: ReadonlyMap<string, readonly number[]>;
+  #lastExpired: Obstacle | null = null;
   /** By server: the last overdue message that it was seen to have removed. */
   readonly #cleared = new Map<string, number>();
 
@@ -56,16 +57,19 @@ export class Leftovers {
     return sumOf([...copies.values()], ({ messages }) => messages);
   }
 
-  /** The load that had outlived `max_age` at the start of this wait. A copy that cannot be read now has none. */
+  /** The load that had outlived `max_age` at the start of this wait. A failed read changes nothing. */
   async findExpired(): Promise<Obstacle | null> {
     const { monitor, read } = this.#options;
     for (const [server, seqs] of this.#expired) {
-      const { first = Infinity } = monitor.copiesOf(this.#stream.name).get(server) ?? {};
+      const { first = 1 } = monitor.copiesOf(this.#stream.name).get(server) ?? {};
       const range = { first: Math.max(first, seqs[0] ?? 1), last: seqs.at(-1) ?? 0 };
-      const now = range.first > range.last ? null : await read(server, range).catch(() => null);
-      const { length: amount } = seqs.filter((seq) => now?.has(seq));
+      const now =
+        range.first > range.last ? new Map() : await read(server, range).catch(() => null);
+      if (now === null) return this.#lastExpired;
+      const { length: amount } = seqs.filter((seq) => now.has(seq));
       const text = `${server} holds ${counted(amount, 'message')} beyond its max_age`;
-      if (amount > 0) return { symptom: 'lingering', amount, parts: ['max_age'], text };
+      if (amount > 0)
+        return (this.#lastExpired = { symptom: 'lingering', amount, parts: ['max_age'], text });
     }
     return null;
   }
@@ -180,9 +184,9 @@ export class Leftovers {
 }
 
 /** One must not hide another. */
-function together(found: readonly (Obstacle | null)[]): Obstacle | null {
+export function together(found: readonly (Obstacle | null)[]): Obstacle | null {
   const all = found.filter((each) => each !== null);
-  if (all.length === 0) return null;
+  if (all.length < 2) return all[0] ?? null;
   return {
     symptom: 'lingering',
     amount: sumOf(all, ({ amount = 1 }) => amount),

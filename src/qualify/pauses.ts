@@ -253,8 +253,12 @@ function lastRowMs(attempts: readonly Due[], rules: PauseRules): number {
   );
   const timesMs = row.map(({ atMs }) => atMs);
   if (untilMs === Infinity || row.length < FAILURES_MIN || minOf(timesMs) >= rules.overMs) return 0;
-  const staysDue = row.some((each) => each.staysDue);
-  return lengthMs(minOf(timesMs), staysDue ? untilMs : maxOf(timesMs), rules);
+  if (row.some((each) => each.staysDue)) return lengthMs(minOf(timesMs), untilMs, rules);
+  // A few failures do not show what it did while nothing was tried.
+  const later = timesMs.filter((atMs) => atMs >= rules.overMs);
+  const isBridged = later.length === 0 || later.length >= FAILURES_MIN;
+  const idleMs = isBridged ? 0 : lengthMs(rules.overMs, minOf(later), rules);
+  return lengthMs(minOf(timesMs), maxOf(timesMs), rules) - idleMs;
 }
 
 function lengthMs(fromMs: number, untilMs: number, { lateMsAt }: PauseRules): number {

@@ -11,7 +11,7 @@ import { streamFacts } from '../verify/stream-facts.js';
 import { Arrivals } from './arrivals.js';
 import { limitOf, replicasOf } from './config.js';
 import type { Published } from './ledger.js';
-import { Leftovers, type ReadCopy } from './leftovers.js';
+import { Leftovers, together, type ReadCopy } from './leftovers.js';
 import { EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
 import { Room } from './room.js';
 import { StallWatch, type RecoveryOptions } from './stall-watch.js';
@@ -117,17 +117,17 @@ export class Replicas {
     const { servers } = this;
     if (servers === null || this.#stream.hasLeftovers) return null;
     const leftovers = new Leftovers(this.#stream, seen, { admin, monitor, servers, read });
-    const obstacle =
-      (await this.#watch.until(
-        () => leftovers.findExpired(),
-        () => 0,
-        EXPIRY_GRACE_MS,
-      )) ??
-      (await this.#watch.until(
-        () => this.#watch.orUnavailable(leftovers.find()),
-        () => -leftovers.total,
-        CLEAN_UP_STALLS * stallAtMostMs.copies,
-      ));
+    const expired = await this.#watch.until(
+      () => leftovers.findExpired(),
+      () => 0,
+      EXPIRY_GRACE_MS,
+    );
+    const kept = await this.#watch.until(
+      () => this.#watch.orUnavailable(leftovers.find()),
+      () => -leftovers.total,
+      CLEAN_UP_STALLS * stallAtMostMs.copies,
+    );
+    const obstacle = kept?.symptom === 'lingering' ? together([expired, kept]) : (kept ?? expired);
     this.#stream.hasLeftovers = obstacle !== null;
     return obstacle;
   }

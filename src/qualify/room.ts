@@ -102,7 +102,9 @@ export class Room {
     const lifts = revisions.possible.flatMap((config) => [...refusingLimits(config).values()]);
     const isNear = (config: Json): boolean =>
       ofMessage > limitOf(config, 'max_msg_size') || mayRefuse(config, usage);
-    if (lifts.length === 0 || !revisions.possible.some(isNear)) return null;
+    // Only without the limits does it show whether they have wrongly refused a size.
+    const isNeeded = revisions.possible.some(isNear) || publisher.neverAccepted.length > 0;
+    if (lifts.length === 0 || !isNeeded) return null;
     return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
   }
 

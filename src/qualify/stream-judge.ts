@@ -86,7 +86,8 @@ export class StreamJudge {
   /** @param nth  the reading that follows */
   async lift(nth: number): Promise<void> {
     this.#passed(this.#recovery.replicas.overwritten);
-    if (nth === 1 && new Room(this.stream).lifts !== null) await this.#inspect();
+    if (nth > 1 || new Room(this.stream).lifts === null) return;
+    await this.#inspect();
     this.#isOpen &&= this.#passed(await this.#recovery.lift());
   }
 
@@ -118,10 +119,11 @@ export class StreamJudge {
   /** Only a later message shows that every replica has come to their last request. */
   async #auditWithinLimits(clients: readonly Client[]): Promise<void> {
     if (!this.#passed(await this.#recovery.mark()) || !this.#passed(await this.#catchUp())) return;
-    const { copies, checked } = await this.#copies.read(null);
-    const seen = seenIn(copies, checked, this.stream);
+    const reading = await this.#confirmed(() => this.#copies.read(null));
+    if (reading.failures.length > 0) this.stream.untested.push(SKIPPABLE.contentWithinLimits);
+    const seen = seenIn(reading.copies, reading.checked, this.stream);
     const found = seen === null ? [] : await this.#recovery.proofs(seen, clients);
-    this.#earlier = mergedReasons(this.#earlier, found.map(symptomOf));
+    this.#earlier = mergedReasons(this.#earlier, [...findingsOf(reading), ...found.map(symptomOf)]);
   }
 
   async #step(): Promise<void> {

@@ -44,8 +44,9 @@ interface Given {
   readonly isMarked?: boolean;
   /** Until then a message arrives in the millisecond in which it is sent. The later ones are all sent at once. */
   readonly isInstant?: boolean;
-  /** Nothing is sent from then until the end of the pause. */
+  /** Nothing is sent from then until the end of the pause, or until `idleUntil`. */
   readonly idleFrom?: number;
+  readonly idleUntil?: number;
   /** When a limit can have removed any message. */
   readonly removedMs?: number;
   readonly lateMsAt?: (atMs: number) => number;
@@ -59,7 +60,8 @@ function symptomsOf(part: Part, given: Given): string[] {
   disturbances.upset('kill', 60_000, true);
   disturbances.release('kill', 70_000);
   const fails = (own: Part, id: number): boolean => own === part && id > from && id < until;
-  const isSent = ({ id }: Published): boolean => id < (given.idleFrom ?? until) || id >= until;
+  const isSent = ({ id }: Published): boolean =>
+    id < (given.idleFrom ?? until) || id >= (given.idleUntil ?? until);
   const messages = Array.from({ length: 150 }, (_, id): Published => {
     const isNew = part === 'new subject' && id % 4 === 0;
     const [subject, size] = [
@@ -167,6 +169,12 @@ it.each<[Part, Given, Given]>([
 
 it('the servers may be right to refuse an update that they never take', () => {
   expect(symptomsOf('refused update', { pause: [75, 150] })).toEqual([]);
+});
+
+it('one failure after a time without attempts does not make that time a stall', () => {
+  const given = { overMs: 100_000, pause: [85, 136], idleFrom: 100, idleUntil: 135 } as const;
+  expect(symptomsOf('workload', given)).toEqual([]);
+  expect(symptomsOf('workload', { ...given, pause: [85, 146] })).toEqual(['unavailable']);
 });
 
 it('a mirror that a new limit blocks has not stalled', () => {

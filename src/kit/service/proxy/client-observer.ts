@@ -205,10 +205,9 @@ export class ClientObserver implements ConnectionObserver {
     if (feed !== undefined && error !== undefined && connection.isOpen)
       this.#process.onPullEnded(`${feed.stream}.${feed.consumer}`, error);
     const isInbox = subject.startsWith(INBOX) || this.#inboxes.has(subject);
-    if (STATUS.test(headers) || isInbox || storedSubject(subject) === null) {
-      return connection.isOpen;
-    }
+    if (STATUS.test(headers) || isInbox) return connection.isOpen;
     setBounded(this.#used, subscription, true);
+    if (storedSubject(subject) === null) return connection.isOpen;
     const kind = reply === null ? 'message' : 'request';
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
     if (reply === null) return this.#pass(step, connection.isOpen);
