@@ -1,16 +1,111 @@
-/** Finds the losses that show after the last reading of a stream, while a run checks other streams. */
+/** Finds the damage that shows after the last reading of a stream, while a run checks other streams. */
 import { maxOf } from '../base/collections.js';
 import { counted, grouped, listed } from '../base/text.js';
+import { passes, refuseIfEnded } from '../io/waits.js';
 import type { Checked } from './check.js';
-import { hasSources } from './config.js';
+import { hasSources, isQueue, limitOf } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Copy } from './losses.js';
+import { seenIn } from './reading.js';
+import type { Recovery } from './recovery.js';
 import type { Sightings } from './sightings.js';
+import { CONFIRM_AFTER_MS, type JudgeOptions, type Reading } from './stream-copies.js';
 import type { TestedStream } from './stream.js';
+import type { Seen } from './workloads/workload.js';
 import { proven, type Obstacle } from './symptoms.js';
 
 /** A single report may come from a store that is being rebuilt. */
 const REPORTS = 2;
+
+export class LastLook {
+  readonly #stream: TestedStream;
+  readonly #recovery: Recovery;
+  readonly #options: JudgeOptions;
+
+  constructor(stream: TestedStream, recovery: Recovery, options: JudgeOptions) {
+    this.#stream = stream;
+    this.#recovery = recovery;
+    this.#options = options;
+  }
+
+  /** Errors: interrupted. */
+  async since({ check, copies, endMs }: Reading): Promise<Obstacle[]> {
+    const { signal, disturbances } = this.#options;
+    const read = seenIn(copies, check(), this.#stream);
+    const isSuspect = (await this.#changes(read)).length > 0;
+    const changes =
+      isSuspect && (await passes(CONFIRM_AFTER_MS, signal)) ? await this.#changes(read) : [];
+    refuseIfEnded(signal);
+    const checked = check();
+    const seen = seenIn(copies, checked, this.#stream);
+    const { replicas } = this.#recovery;
+    const { overwritten } = replicas;
+    return [
+      ...changes,
+      ...this.#losses(endMs, copies, checked),
+      ...setBacks(endMs, replicas.servers ?? [], this.#stream.watch.sightings),
+      ...beyondLedger(this.#stream, replicas.servers ?? [], disturbances),
+      ...goneAfterReading(this.#stream, copies, disturbances),
+      ...this.#stream.consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
+      ...(overwritten === null ? [] : [overwritten]),
+    ];
+  }
+
+  #losses(readMs: number, copies: readonly Copy[], { removedMs }: Checked): Obstacle[] {
+    const { config, hasMarkers, watch } = this.#stream;
+    // A marker can remove the messages of its subject.
+    if (hasMarkers || copies.length === 0) return [];
+    // The followers of a queue were not read, and have to keep what their leader has to.
+    const all = isQueue(config)
+      ? (this.#recovery.replicas.servers ?? []).map((server) => ({ ...copies[0]!, server }))
+      : copies;
+    // Under its other limits, a message only takes the place of another.
+    const keepsCount =
+      hasSources(config) &&
+      ['max_age', 'max_bytes'].every((key) => limitOf(config, key) === Infinity);
+    return lossesSince(readMs, all, watch.sightings, keepsCount ? () => Infinity : removedMs);
+  }
+
+  /** What is gone or has other settings. A server that does not answer leaves the run undecided, not this stream. */
+  async #changes(seen: Seen | null): Promise<Obstacle[]> {
+    const { monitor } = this.#options;
+    const { name, consumers, workloads } = this.#stream;
+    if (!monitor.answersEverywhere) return [];
+    const { outdated, servers: all } = this.#recovery.replicas;
+    const servers = all ?? [];
+    const lacking = servers.filter((server) => !monitor.copiesOf(name).has(server));
+    if (lacking.length > 0) return absenceOf('it', servers, lacking);
+    const ofConsumers = consumers.map(async (consumer) => {
+      const absent = await consumer.absentFrom().catch(() => []);
+      const found = absenceOf(`its consumer ${consumer.name}`, servers, absent);
+      return found.map((each) => ({ ...each, consumer: consumer.name }));
+    });
+    const ofLifecycle = await Promise.resolve(
+      seen && workloads.get('lifecycle')?.audit(seen),
+    ).catch(() => []);
+    return [
+      ...(outdated === null ? [] : [outdated]),
+      ...(await Promise.all(ofConsumers)).flat(),
+      ...(ofLifecycle ?? []).map((each) => ({ ...each, workload: 'lifecycle' })),
+    ];
+  }
+}
+
+/** The replicas whose last sequence has fallen since the reading. */
+export function setBacks(
+  readMs: number,
+  servers: readonly string[],
+  sightings: Sightings,
+): Obstacle[] {
+  return servers.flatMap((server): Obstacle[] => {
+    const own = sightings.get(server) ?? [];
+    const before = own.findLast(({ atMs }) => atMs <= readMs)?.last ?? 0;
+    const latest = own.slice(-REPORTS).filter(({ atMs }) => atMs > readMs);
+    const last = maxOf(latest.map((each) => each.last));
+    const text = `${server} went back from ${grouped(before)} to ${grouped(last)} after it was read`;
+    return latest.length === REPORTS && last < before ? [{ symptom: 'behind', text }] : [];
+  });
+}
 
 /** @param readMs  when the reading ended, in milliseconds since 1970 */
 export function lossesSince(

@@ -48,7 +48,7 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
     duties.flatMap(({ attempts, text, ...rest }) => {
       const ms = maxOf([
         ...rules.calms.map((calm) => longestRowMs(attempts, calm, rules)),
-        outlastsLoad ? lastRowMs(attempts, rules) : 0,
+        ...(outlastsLoad ? [lastRowMs(attempts, rules), laterRowMs(attempts, rules)] : []),
       ]);
       const amount = Math.round(ms / 1_000);
       const found = { ...rest, amount, text: `for ${duration(ms)} without a fault ${text}` };
@@ -73,11 +73,13 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
   const isKept = !inputs.some(({ mayLackMessages }) => mayLackMessages);
   const attempts = owed(due, [...advancesIn(stream), blockedMs], () => isKept);
+  const staysDue = isKept && blockedMs === Infinity;
   const stuck = stalled(
     [{ symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts }],
-    isKept && blockedMs === Infinity,
+    staysDue,
   );
-  const consumers = stuck.length > 0 ? [] : stalled(consumersOf(stream, due, rules, [blockedMs]));
+  const consumers =
+    stuck.length > 0 ? [] : stalled(consumersOf(stream, due, rules, [blockedMs]), staysDue);
   return [...stuck, ...consumers, ...updates];
 }
 
@@ -259,6 +261,13 @@ function lastRowMs(attempts: readonly Due[], rules: PauseRules): number {
   const isBridged = later.length === 0 || later.length >= FAILURES_MIN;
   const idleMs = isBridged ? 0 : lengthMs(rules.overMs, minOf(later), rules);
   return lengthMs(minOf(timesMs), maxOf(timesMs), rules) - idleMs;
+}
+
+/** The longest row after the load that has ended. A check may come to this stream only when that is over. */
+function laterRowMs(attempts: readonly Due[], rules: PauseRules): number {
+  const own = attempts.filter(({ hasFailed, staysDue }) => !hasFailed || staysDue === true);
+  const endsMs = own.flatMap(({ atMs, hasFailed }) => (hasFailed || atMs === Infinity ? [] : atMs));
+  return longestRowMs(own, { fromMs: rules.overMs, untilMs: maxOf([0, ...endsMs]) }, rules);
 }
 
 function lengthMs(fromMs: number, untilMs: number, { lateMsAt }: PauseRules): number {

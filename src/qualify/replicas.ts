@@ -23,6 +23,8 @@ import type { Seen } from './workloads/workload.js';
 const CLEAN_UP_STALLS = 2;
 /** A run waits for the end of a `max_age` up to this one. */
 const AWAITED_AGE_MS = 10_000;
+/** A mirror has to reach one of this many newest messages of its origin. */
+const AWAITED_MAX = 20;
 
 export class Replicas {
   /** The servers that hold the replicas; null: they have not all caught up. */
@@ -40,18 +42,35 @@ export class Replicas {
   /** Waits until they have their settings and the load, before an update could repair them. */
   inspect(): Promise<Obstacle | null> {
     const { origin, ledger, subjectOf } = this.#stream;
-    const getsAll = origin?.mayLackMessages === false && new Room(this.#stream).tookAll;
-    const newest = ledger.messages.findLast(
-      (each) => each.seq !== null && subjectOf(each) !== null,
-    );
-    return this.#watch.until(() =>
-      this.#watch.orUnavailable(this.#lag(getsAll ? newest : undefined)),
-    );
+    const getsAll = origin !== null && new Room(this.#stream).tookAll;
+    const stored = ledger.messages.filter((each) => each.seq !== null && subjectOf(each) !== null);
+    const newest = getsAll ? stored.slice(-AWAITED_MAX) : [];
+    const attempt = async (): Promise<Obstacle | null> =>
+      this.#lag(await this.#lastInOrigin(newest));
+    return this.#watch.until(() => this.#watch.orUnavailable(attempt()));
+  }
+
+  /** The last of these messages that its origin still holds. Errors: timeout, originRefused. */
+  async #lastInOrigin(messages: readonly Published[]): Promise<Published | undefined> {
+    const { origin } = this.#stream;
+    if (origin?.mayLackMessages !== true) return messages.at(-1);
+    for (const message of messages.toReversed())
+      if ((await this.#options.admin.messageAt(origin.name, message.seq!)) !== null) return message;
+    return undefined;
   }
 
   /** The settings that had changed, until they were set again. Once it has caught up, also those of now. */
   get overwritten(): Obstacle | null {
     return outdatedOf(this.#stream.revisions.changedOn(this.servers ?? []), 'had for a time');
+  }
+
+  /** Once it has caught up: the replicas that lack the latest update now. */
+  get outdated(): Obstacle | null {
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
+    const keys = [...copies]
+      .filter(([server]) => this.servers?.includes(server))
+      .map(([server, copy]) => [server, this.#stream.revisions.outdatedKeys(copy)] as const);
+    return outdatedOf(new Map(keys.filter(([, own]) => own.length > 0)), 'has');
   }
 
   /** Waits until the newest message of each source has arrived, and then for the replicas. */
@@ -165,7 +184,7 @@ export class Replicas {
       this.#behind(end, servers) ?? this.#miscounted(servers) ?? this.#absent(servers);
     if (obstacle !== null) return obstacle;
     this.servers = servers;
-    return this.#outdated(servers);
+    return this.outdated;
   }
 
   #absent(servers: readonly string[]): Obstacle | null {
@@ -212,14 +231,6 @@ export class Replicas {
     if (replicas.includes(servers.length)) return null;
     const text = `it has ${counted(servers.length, 'replica')} instead of ${replicas.at(-1)!}`;
     return { symptom: 'behind', parts: ['num_replicas'], text };
-  }
-
-  #outdated(servers: readonly string[]): Obstacle | null {
-    const copies = this.#options.monitor.copiesOf(this.#stream.name);
-    const keys = servers.map(
-      (server) => [server, this.#stream.revisions.outdatedKeys(copies.get(server)!)] as const,
-    );
-    return outdatedOf(new Map(keys.filter(([, own]) => own.length > 0)), 'has');
   }
 }
 

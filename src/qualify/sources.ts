@@ -172,10 +172,10 @@ function wrongIn({ server, held }: Copy, other: Copy): Difference[] {
   });
 }
 
-function reorderedIn({ server, held }: Copy, { name, selected }: Source): Difference[] {
+function reorderedIn({ server, held }: Copy, { name, selected, found }: Source): Difference[] {
   const own = new Set<Published | null>(selected);
   const seqs = [...new Set(held.values())].flatMap((each) =>
-    own.has(each) ? (each!.seq ?? []) : [],
+    own.has(each) ? (each!.seq ?? found.get(each!) ?? []) : [],
   );
   const { length: amount, 0: first } = seqs.filter((seq, at) => seq < (seqs[at - 1] ?? 0));
   if (first === undefined) return [];

@@ -23,6 +23,9 @@ import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import { weightsIn } from './weights.js';
 
+/** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
+export const CONFIRM_AFTER_MS = 5_000;
+
 export interface JudgeOptions extends RecoveryOptions {
   readonly access: JetStreamAccess;
   readonly disturbances: Disturbances;

@@ -7,13 +7,19 @@ import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import { DATA_SYMPTOMS, type Checked } from './check.js';
 import { FULL_REFUSAL, hasSources, isInMemory, isQueue, limitOf, writesLate } from './config.js';
-import { absenceOf, beyondLedger, goneAfterReading, lossesSince } from './last-look.js';
+import { LastLook } from './last-look.js';
 import { falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
 import { Room } from './room.js';
-import { StreamCopies, type Check, type JudgeOptions, type Reading } from './stream-copies.js';
+import {
+  CONFIRM_AFTER_MS,
+  StreamCopies,
+  type Check,
+  type JudgeOptions,
+  type Reading,
+} from './stream-copies.js';
 import {
   mergedReasons,
   symptomOf,
@@ -29,8 +35,6 @@ import type { Obstacle } from './symptoms.js';
 import { LIFTED, SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
-/** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
-const CONFIRM_AFTER_MS = 5_000;
 const SHORT_AGE_MS = 60_000;
 /** These explain sequences that the ledger does not have. */
 const MOVE_SEQUENCES: readonly Reason['symptom'][] = [
@@ -105,7 +109,7 @@ export class StreamJudge {
     this.#earlier = findingsOf(reading);
     if (reading.failures.length > 0) untested.push(SKIPPABLE.contentWithinLimits);
     // A full stream refuses the marker without which it cannot remove a message. Upstream: filestore.go, handleRemovalOrSdm.
-    const mayBeStuck = this.stream.hasMarkers && new Room(this.stream).mayBeFull;
+    const mayBeStuck = this.stream.ownsMarkers && new Room(this.stream).mayBeFull;
     if (seen !== null && !mayBeStuck)
       this.#passed(await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
     const writers = [...workloads].flatMap(([name, each]) => (name === 'lifecycle' ? [] : each));
@@ -224,7 +228,8 @@ export class StreamJudge {
       ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
-    return { result, reasons, works, isSound, lastLook: () => this.#lastLook(reading) };
+    const look = new LastLook(this.stream, this.#recovery, this.#options);
+    return { result, reasons, works, isSound, lastLook: () => look.since(reading) };
   }
 
   /** One stall must not hide another, so only the consumer that has stalled gets no second wait. */
@@ -245,48 +250,6 @@ export class StreamJudge {
     const reasons = mergedReasons(this.#earlier, [undecided(text)]);
     const result = this.#result(decide(reasons, []), reasons, null);
     return { result, reasons, works: false, isSound: false, lastLook: () => Promise.resolve([]) };
-  }
-
-  /** Errors: interrupted. */
-  async #lastLook({ check, copies, endMs }: Reading): Promise<Obstacle[]> {
-    const { signal } = this.#options;
-    const isSuspect = (await this.#absences()).length > 0;
-    const absences =
-      isSuspect && (await passes(CONFIRM_AFTER_MS, signal)) ? await this.#absences() : [];
-    refuseIfEnded(signal);
-    const { consumers, watch, hasMarkers } = this.stream;
-    const checked = check();
-    const seen = seenIn(copies, checked, this.stream);
-    // A marker can remove the messages of its subject.
-    const lost = hasMarkers ? [] : lossesSince(endMs, copies, watch.sightings, checked.removedMs);
-    return [
-      ...absences,
-      ...lost,
-      ...beyondLedger(
-        this.stream,
-        this.#recovery.replicas.servers ?? [],
-        this.#options.disturbances,
-      ),
-      ...goneAfterReading(this.stream, copies, this.#options.disturbances),
-      ...consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
-      ...[this.#recovery.replicas.overwritten].filter((each) => each !== null),
-    ];
-  }
-
-  /** A server that does not answer leaves the run undecided, not this stream. */
-  async #absences(): Promise<Obstacle[]> {
-    const { monitor } = this.#options;
-    const { name, consumers } = this.stream;
-    if (!monitor.answersEverywhere) return [];
-    const servers = this.#recovery.replicas.servers ?? [];
-    const lacking = servers.filter((server) => !monitor.copiesOf(name).has(server));
-    if (lacking.length > 0) return absenceOf('it', servers, lacking);
-    const ofConsumers = consumers.map(async (consumer) => {
-      const absent = await consumer.absentFrom().catch(() => []);
-      const found = absenceOf(`its consumer ${consumer.name}`, servers, absent);
-      return found.map((each) => ({ ...each, consumer: consumer.name }));
-    });
-    return (await Promise.all(ofConsumers)).flat();
   }
 
   #pauses({ removedMs }: Checked): Obstacle[] {

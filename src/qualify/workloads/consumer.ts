@@ -62,6 +62,8 @@ export class TestedConsumer implements Client, Changeable {
   #changes: readonly Json[] = [{}];
   /** An update without an answer may still happen, so only the same one follows it. */
   #repeated: Json | null = null;
+  /** When the latest update was confirmed. */
+  #changedMs = 0;
   readonly #plan: ConsumerPlan;
   readonly #context: Context;
   readonly #title: string;
@@ -131,6 +133,7 @@ export class TestedConsumer implements Client, Changeable {
     [this.#changes, this.#repeated] = [[confirmed, changes], changes];
     await admin.createDurable(stream, { ...this.sent, ...changes }, true);
     [this.#changes, this.#repeated] = [[changes], repeated];
+    this.#changedMs = Date.now();
   }
 
   /** Resolves after the signal. */
@@ -216,21 +219,24 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   /** A copy may never have got a message, so only the messages of publishers count. */
-  #passedOver({ held, removedMs }: Pick<Seen, 'held' | 'removedMs'>): Obstacle[] {
-    const { configs, ledger } = this.#context;
+  #passedOver({ held, removedMs, seqOf }: Seen): Obstacle[] {
+    const { configs, ledger, mayForget } = this.#context;
     if (originsOf(configs()[0]!).length > 0) return [];
-    const missed = ledger.messages.filter(
-      (message) =>
-        message.seq !== null &&
+    const missed = ledger.messages.filter((message) => {
+      const seq = seqOf(message);
+      return (
+        seq !== null &&
         this.#isOwed(message) &&
-        !held.has(message.seq) &&
-        removedMs(message.seq) < Infinity &&
-        this.#passes.dueMs(message.seq, this.#deliveries.deliveredMs(message)) <
-          removedMs(message.seq),
-    );
+        !held.has(seq) &&
+        removedMs(seq) < Infinity &&
+        this.#passes.dueMs(seq, this.#deliveries.deliveredMs(message)) < removedMs(seq) &&
+        // A crash can take back a message that was never acknowledged.
+        (message.seq !== null || !mayForget(message.sentMs, Date.now()))
+      );
+    });
     if (this.#mayBeUsedUp(missed)) return [];
-    return proven('skipped', missed, ({ seq }, amount) => {
-      const what = `${counted(amount, 'message')} that its stream then held, from ${grouped(seq!)}`;
+    return proven('skipped', missed, (first, amount) => {
+      const what = `${counted(amount, 'message')} that its stream then held, from ${grouped(seqOf(first)!)}`;
       return `${this.#title} went on without ${what}`;
     }).map((each) => ({ ...each, parts: this.#partsOf(missed) }));
   }
@@ -277,7 +283,10 @@ export class TestedConsumer implements Client, Changeable {
   async #unconfirmed(): Promise<Obstacle | null> {
     const { mark, disturbances } = this.#context;
     if (this.#deliveries.newest.sentMs < disturbances.overMs) return null;
-    const { hasAny, lapses } = this.#deliveries.confirmationsSince(disturbances.overMs);
+    const { lapses } = this.#deliveries.confirmationsSince(disturbances.overMs);
+    const { hasAny } = this.#deliveries.confirmationsSince(
+      Math.max(disturbances.overMs, this.#changedMs),
+    );
     if (!hasAny) await mark();
     if (!hasAny || lapses >= LAPSES_MAX) {
       const which = hasAny
