@@ -987,3 +987,20 @@ it('the steps after the load count toward a stall', async () => {
   await recovery.steps();
   expect(stream.steps.get('batches')![0]).toMatchObject({ failure: 'store is closed' });
 });
+
+it.each([
+  [true, 'stuck'],
+  [false, undefined],
+])(
+  'before a lift, a mirror lacks a message; its origin with limits holds it: %s',
+  async (holds, symptom) => {
+    const { stream: origin } = await afterFaults({ max_age: 3_600e9 });
+    origin.ledger.acknowledge(origin.ledger.add('S', 16, Date.now()), 1);
+    const config = { mirror: { name: 'S' }, max_msg_size: 1_024 };
+    const { recovery, admin } = await afterFaults(config, {}, { origin });
+    Object.assign(admin, {
+      messageAt: (name: string) => Promise.resolve(name === 'S' && holds ? {} : null),
+    });
+    expect((await recovery.replicas.inspect())?.symptom).toBe(symptom);
+  },
+);

@@ -1,6 +1,11 @@
 /** A copy held three messages at 10 ms. A limit can have removed the first. */
 import { expect, it } from 'vitest';
-import { beyondLedger, goneAfterReading, lossesSince } from '../../../src/qualify/last-look.js';
+import {
+  beyondLedger,
+  goneAfterReading,
+  lossesSince,
+  setBacks,
+} from '../../../src/qualify/last-look.js';
 import { Ledger } from '../../../src/qualify/ledger.js';
 
 const COPY = { server: 'n1', held: new Map([1, 2, 3].map((seq) => [seq, null])), upTo: Infinity };
@@ -89,3 +94,12 @@ it.each([
     expect(found.map(({ amount }) => amount)).toEqual(amounts);
   },
 );
+
+it.each([
+  [[3, 3], 0],
+  [[3, 0], 0],
+  [[0, 0], 1],
+])('after the reading its last sequence is %j', (lasts, count) => {
+  const own = [3, ...lasts].map((last, at) => ({ first: 4, last, messages: 0, atMs: 10 + at }));
+  expect(setBacks(10, ['n1'], new Map([['n1', own]]))).toHaveLength(count);
+});

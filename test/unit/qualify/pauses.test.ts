@@ -177,6 +177,14 @@ it('one failure after a time without attempts does not make that time a stall', 
   expect(symptomsOf('workload', { ...given, pause: [85, 146] })).toEqual(['unavailable']);
 });
 
+it.each([
+  ['delivery', ['undelivered']],
+  ['mirror', ['stuck']],
+  ['load', []],
+] as const)('a pause of the %s that begins after the load', (part, symptoms) => {
+  expect(symptomsOf(part, { overMs: 80_000, pause: [85, 135] })).toEqual(symptoms);
+});
+
 it('a mirror that a new limit blocks has not stalled', () => {
   const given = { limits: { max_msg_size: 100 }, limitsFromMs: 25_000 };
   expect(symptomsOf('mirror', given)).toEqual([]);

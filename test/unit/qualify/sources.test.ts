@@ -347,3 +347,36 @@ it.each([
   );
   expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
+
+it('an unanswered message that its source was seen to store keeps its order too', () => {
+  const selected = [null, 2].map((seq, id): Published => ({
+    id,
+    subject: 'a',
+    size: 16,
+    sentMs: 0,
+    seq,
+  }));
+  const [first, second] = selected as [Published, Published];
+  const { differences } = checkSources(
+    {
+      sources: [{ name: 'A', selected, found: new Map([[first, 1]]), removedMs: () => Infinity }],
+      periods: [{ facts: factsOfConfig({ name: 'ALL' }), fromMs: 0, untilMs: 300 }],
+      subjectOf: ({ subject }) => subject,
+      sightings: new Map(),
+      strays: new Map(),
+      hasMarkers: false,
+      dueMs: 150,
+    },
+    [
+      {
+        server: 'n1',
+        held: new Map([
+          [1, second],
+          [2, first],
+        ]),
+        upTo: Infinity,
+      },
+    ],
+  );
+  expect(differences.map(({ symptom }) => symptom)).toEqual(['shifted']);
+});
