@@ -2,6 +2,7 @@
  * What services have asked of their dependencies. No protocol is known, so an exchange is whatever a
  * service sends on one connection until the dependency responds. Only its size and digests of its words are kept.
  */
+import { maxOf } from '../../../base/collections.js';
 
 export type ExchangePart = 'request' | 'response';
 
@@ -18,6 +19,8 @@ export interface Exchange {
   wordings: readonly string[];
   /** The size of the first piece of the response; 0: none has come. */
   responseBytes: number;
+  /** How long after that piece the last one came, if that was well after it and before the next request. */
+  restMs?: number;
   /** The label of the message that the service had in hand; null: none. */
   label: string | null;
   /** Its place among the exchanges of that message, from 1. */
@@ -27,6 +30,8 @@ export interface Exchange {
 }
 
 const EXCHANGES_MAX = 100_000;
+/** Ids, times and counters differ a little in length. */
+const SLACK = { bytes: 2, part: 0.05 };
 
 export class Exchanges {
   /** The first ones in order, and any that met a fault. */
@@ -38,6 +43,14 @@ export class Exchanges {
     if (this.all.length < EXCHANGES_MAX) this.all.push(exchange);
   }
 
+  /** How long the dependency has gone on after the first piece of its responses to such a request. */
+  restMsOf({ dependency, bytes }: Exchange): number {
+    const alike = this.all.filter(
+      (each) => each.dependency === dependency && isNear(each.bytes, bytes),
+    );
+    return maxOf([0, ...alike.map(({ restMs = 0 }) => restMs)]);
+  }
+
   /** Returns whether this part passes. */
   pass(exchange: Exchange, part: ExchangePart, atMs: number): boolean {
     if (this.intercept(exchange, part)) return true;
@@ -45,4 +58,8 @@ export class Exchanges {
     if (!this.all.includes(exchange)) this.all.push(exchange);
     return false;
   }
+}
+
+export function isNear(bytes: number, expected: number): boolean {
+  return Math.abs(bytes - expected) <= Math.max(SLACK.bytes, SLACK.part * expected);
 }

@@ -8,6 +8,10 @@ import type { Address } from './address.js';
 import type { Exchange, Exchanges } from './exchanges.js';
 import { WORDING_BYTES, wordingsOf } from './wording.js';
 
+/** A part of a response that comes later was not merely split on its way. */
+const LATE_MS = 5;
+const LINGER_MS_MAX = 1_000;
+
 /** The service that has connected. */
 export interface Caller {
   readonly service: string;
@@ -25,7 +29,9 @@ export class Passage {
   /** The beginning of its request. */
   #head = Buffer.alloc(0);
   #isAnswered = true;
+  #answeredMs = 0;
   #isClosing = false;
+  #lingers = false;
 
   constructor(near: Socket, { host, port }: Address, caller: Caller | null) {
     const far = connect({ host, port, noDelay: true, allowHalfOpen: true });
@@ -39,7 +45,7 @@ export class Passage {
       caller?.process.asking.delete(this);
       // After an orderly close, the service's last bytes must still reach the dependency.
       if (near.readableEnded) far.resume();
-      else abort(far);
+      else if (!this.#lingers) abort(far);
     });
   }
 
@@ -58,7 +64,13 @@ export class Passage {
 
   #leaveDependency(): void {
     if (!this.#isAnswered) this.#caller?.process.onDependencyFailure();
-    abort(this.#far);
+    const last = this.#last;
+    const restMs = last?.lost?.part === 'response' ? this.#caller!.exchanges.restMsOf(last) : 0;
+    if (restMs === 0) return abort(this.#far);
+    // The first piece may be a session ticket, or the response to BEGIN. A reset could undo the work.
+    this.#lingers = true;
+    this.#far.unpipe().resume().unref();
+    setTimeout(() => abort(this.#far), Math.min(LINGER_MS_MAX, 2 * restMs)).unref();
   }
 
   #onRequest(piece: Buffer): boolean {
@@ -91,10 +103,15 @@ export class Passage {
   }
 
   #onResponse(bytes: number): boolean {
-    if (this.#isAnswered) return true;
+    if (this.#isAnswered) {
+      const restMs = timestamp() - this.#answeredMs;
+      if (this.#last !== null && restMs > LATE_MS) this.#last.restMs = restMs;
+      return true;
+    }
     this.#last!.responseBytes = bytes;
     if (!this.#pass('response')) return false;
     this.#isAnswered = true;
+    this.#answeredMs = timestamp();
     this.#caller!.process.asking.delete(this);
     this.#caller!.process.onDependencyResponse();
     return true;

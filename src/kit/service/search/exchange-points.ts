@@ -57,7 +57,9 @@ export function atExchanges(part: ExchangePart): PointFinder {
     unlessUnused(baseline, ({ handlers, background, unpaced }) =>
       [...handlers, background, unpaced]
         .flatMap((goals) => ends(goals, EXCHANGES_MAX))
-        .filter((goal) => part === 'response' || isKnownByRequest(goal)),
+        .filter((goal) =>
+          part === 'response' ? goal.isUnanswered !== true : isKnownByRequest(goal),
+        ),
     );
 }
 
@@ -77,7 +79,13 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
   return usesIn(baseline).flatMap(({ service, dependency, handlers, background }) => {
     const count = [...handlers, background].flatMap((goals) => goals.slice(EXCHANGES_MAX)).length;
     const between = `${service.name} with ${dependency}`;
+    const isInParts = service.exchanges.some(
+      (each) => each.dependency === dependency && each.restMs !== undefined,
+    );
     return [
+      ...(isInParts
+        ? [`a fault after the first part of a response to ${service.name} from ${dependency}`]
+        : []),
       ...(count === 0 ? [] : [`${counted(count, 'further exchange')} of ${between}`]),
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage that begins at a middle exchange of ${between}`]
@@ -252,6 +260,7 @@ function handlerGoals(
       points: [{ ...where, ...source, nth, exchange }],
       ...(!isRegular && { shape }),
       ...(path && { path }),
+      ...(own[at]!.responseBytes === 0 && { isUnanswered: true }),
     };
   });
 }

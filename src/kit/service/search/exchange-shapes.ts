@@ -2,7 +2,7 @@
  * Recognises an exchange of one trial in another. Polls and other messages shift the places of
  * exchanges, and TLS hides their bytes. What stays is the size of a request and of the one before it.
  */
-import type { Exchange } from '../outside/exchanges.js';
+import { isNear, type Exchange } from '../outside/exchanges.js';
 
 export interface Shape {
   readonly bytes: number;
@@ -15,9 +15,6 @@ export interface Shape {
   /** Its place among the exchanges that fit, from 1. */
   readonly nth: number;
 }
-
-/** Ids, times and counters differ a little in length. */
-const SLACK = { bytes: 2, part: 0.05 };
 
 export function fits(
   { bytes, wordings, responseBytes, previous }: Exchange,
@@ -43,8 +40,4 @@ export function shapesOf(exchanges: readonly Exchange[]): Shape[] {
     };
     return { ...size, nth: exchanges.slice(0, at + 1).filter((each) => fits(each, size)).length };
   });
-}
-
-function isNear(bytes: number, expected: number): boolean {
-  return Math.abs(bytes - expected) <= Math.max(SLACK.bytes, SLACK.part * expected);
 }

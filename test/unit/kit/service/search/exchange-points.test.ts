@@ -250,3 +250,19 @@ describe('outages of a service with two kinds of message', () => {
     ]);
   });
 });
+
+it('a goodbye has no response to lose, and a response in parts is named', () => {
+  const exchanges = trialOf([50, 4], 10_000, createPrng(1))
+    .filter(({ nth }) => nth > 0)
+    .map((each) => ({
+      ...each,
+      ...(each.nth === 2 ? { responseBytes: 0 } : { restMs: 50 }),
+    }));
+  const setting = { baseline: baselineOf(exchanges), options: {}, prng: createPrng(1) };
+  const placesOf = (part: 'request' | 'response'): unknown[] =>
+    (atExchanges(part)(setting) as Goal[]).map(({ points }) => points[0]!.exchange);
+  expect([placesOf('request'), placesOf('response')]).toEqual([[1, 2], [1]]);
+  expect(exchangesLeftOut(setting.baseline)).toEqual([
+    'a fault after the first part of a response to shop from db',
+  ]);
+});
