@@ -247,7 +247,12 @@ export class ClientObserver implements ConnectionObserver {
     const answered = this.#traffic.requests.get(subject);
     if (answered !== undefined) answered.mayBeStored = false;
     const request = this.#traffic.received.get(subject);
-    if (request !== undefined) return this.finish({ ...request, kind: 'reply' }, connection);
+    if (request !== undefined) {
+      // A stream may store the replies, and confirm each one.
+      const isStored = reply !== null && !subject.startsWith(INBOX);
+      if (isStored && !this.#onPublish(frame, connection) && connection.isOpen) return false;
+      return this.finish({ ...request, kind: 'reply' }, connection);
+    }
     const pulled = pulledConsumer(subject);
     if (pulled !== null) {
       for (const each of [this.#pulled, this.#consumers]) setBounded(each, pulled, true);
@@ -289,7 +294,9 @@ export class ClientObserver implements ConnectionObserver {
     if (!isRefused()) return false;
     const { body = null, isOutage = false, unanswered = 0 } = this.#refusal;
     const isAnswered = reply !== null && this.#refused >= unanswered;
-    if (isAnswered && !connection.respond(reply, body)) return false;
+    // With the reply subject of a request that it has received, the response is for that client.
+    if (isAnswered && !connection.respond(reply, body) && !this.#traffic.received.has(reply))
+      return false;
     this.#refused++;
     if (isOutage && reply !== null)
       this.#process.expectLateRetry(this.#traffic.requests.get(reply)!);
@@ -302,7 +309,9 @@ export class ClientObserver implements ConnectionObserver {
     const identity = identityOf(frame, label);
     const mayRepeat = mayBeStored && identity === label;
     const key = this.#process.onRequest(label, identity, mayRepeat ? frame.reply : null);
-    const open = { sender: this, frame, label, key, sentMs: Date.now(), mayBeStored };
+    const earlier = this.#traffic.requests.get(frame.reply);
+    const isAmbiguous = earlier !== undefined && (earlier.isAmbiguous || earlier.label !== label);
+    const open = { sender: this, frame, label, key, sentMs: Date.now(), mayBeStored, isAmbiguous };
     setBounded(this.#traffic.requests, frame.reply, open);
   }
 
@@ -346,7 +355,7 @@ export class ClientObserver implements ConnectionObserver {
   }
 
   #onResponse(response: MessageFrame, request: OpenRequest, connection: Connection): boolean {
-    const { frame, label, key, sentMs, mayBeStored } = request;
+    const { frame, label, key, sentMs, mayBeStored, isAmbiguous } = request;
     if (this.#service === null) this.#traffic.ownRemovals.add(frame, response.payload);
     this.#traffic.requests.delete(response.subject);
     const parse = (): unknown => JSON.parse(response.payload.toString());
@@ -357,7 +366,7 @@ export class ClientObserver implements ConnectionObserver {
     if (typeof stream === 'string' && isSeq(seq) && seq > 0) {
       setBounded(this.#storedPrefixes, prefix, true);
       // A counter stream stores the new total, `val`, in place of the published body.
-      const source = duplicate === true || val !== undefined ? 'retry' : 'publisher';
+      const source = duplicate === true || val !== undefined || isAmbiguous ? 'retry' : 'publisher';
       if (!endsBatch(frame))
         this.#traffic.stream(stream).add(messageOf(frame, seq, sentMs), source);
       const { subject } = frame;

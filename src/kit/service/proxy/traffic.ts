@@ -71,6 +71,8 @@ export interface OpenRequest {
   readonly sentMs: number;
   /** False if the response does not come from a stream, whatever it looks like. */
   mayBeStored: boolean;
+  /** Whether the response may be that of an earlier message with the same reply subject. */
+  readonly isAmbiguous: boolean;
 }
 
 export const STEPS_MAX = 100_000;

@@ -238,3 +238,30 @@ it('a delivery to a process that has ended is lost, though its connection looks 
   expect(traffic.steps).toMatchObject([{ kind: 'delivery', isLost: true }]);
   expect(traffic.stream('JOBS').consumer('worker').delivered.count).toBe(0);
 });
+
+it('a reply that asks a stream for a confirmation is a publish too', () => {
+  const traffic = new Traffic();
+  const { back, there } = open(traffic);
+  back.write(frame('MSG jobs 1 results.a', ''));
+  there.write(frame('PUB results.a _INBOX.1', 'done'));
+  expect(traffic.steps.map(({ kind }) => kind)).toEqual(['request', 'publish', 'reply']);
+});
+
+it('a confirmation on an inbox of two messages does not prove the body of either', () => {
+  const traffic = new Traffic();
+  const { back, there } = open(traffic);
+  there.write(frame('PUB a _INBOX.1', 'tea') + frame('PUB a _INBOX.1', 'milk'));
+  back.write(frame('MSG _INBOX.1 1', PUBLISH_ACK));
+  back.write(frame('MSG a 2 $JS.ACK.S.c.1.4.1.0.0', 'tea'));
+  const { messages, reused } = traffic.stream('S');
+  expect([messages.map((each) => each.text), reused.ranges()]).toEqual([['tea'], []]);
+});
+
+it("a publish with a client's reply subject can be refused", () => {
+  const observer = new ClientObserver(new Traffic(), 'worker');
+  const { back, there } = new Connection(observer, USER, () => 0);
+  observer.refuse({ fits: () => true, untilMs: Infinity });
+  back.write(frame('MSG ask 1 _INBOX.1', ''));
+  there.write(frame('PUB orders _INBOX.1', 'tea'));
+  expect(observer.refused).toBe(1);
+});
