@@ -56,13 +56,19 @@ export function servedTheService(
 async function crashAndStart(on: Injection): Promise<Restart> {
   const { service, point, servers, parts } = on;
   const { proxies } = service;
-  const lead = await leadOf(on);
-  const isLeaders = point.server !== 'own' || proxies.connected.includes(lead?.server ?? '');
-  const server = (isLeaders ? lead?.server : undefined) ?? service.server() ?? parts.servers[0]!;
+  const first = await leadOf(on);
+  const serverOf = (lead: Lead | null): string => {
+    const isLeaders = point.server !== 'own' || proxies.connected.includes(lead?.server ?? '');
+    return (isLeaders ? lead?.server : undefined) ?? service.server() ?? parts.servers[0]!;
+  };
+  const planned = serverOf(first);
   const consumers = new Set(
     proxies.observer.consuming.map(({ stream, consumer }) => `${stream} ${consumer}`),
   );
-  if (point.server === 'other') await moveAway(server, on);
+  if (point.server === 'other') await moveAway(planned, on);
+  // A watch may have got a new consumer at that reconnect.
+  const lead = point.server === 'other' ? await leadOf(on).catch(() => first) : first;
+  const server = lead === null ? planned : serverOf(lead);
   const wasConnected = proxies.connected.includes(server);
   await servers.kill(server, {});
   await servers.start(server);
