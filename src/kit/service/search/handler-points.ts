@@ -24,6 +24,8 @@ type Spread = (handlerMs: number, prng: Prng) => number[][];
 type Delays = (handlerMs: number) => number[][];
 
 const PARTS_MAX = 4;
+/** A longer handler gets more points. */
+const LONG_MS = 2 * PARTS_MAX * QUICK_MS;
 /** Times that differ by up to this factor count as the same. */
 const AS_QUICK = 1.1;
 /** For a handler whose end cannot be seen. */
@@ -32,9 +34,7 @@ const GUESS_MAX_MS = 250;
 export const FROM_THE_START: Spread = (handlerMs) => [
   [1, handlerMs / 2],
   // A service may pause before it takes the next message.
-  ...(handlerMs > 2 * PARTS_MAX * QUICK_MS
-    ? [0.25, 0.75, 0.9].map((part) => [part * handlerMs])
-    : []),
+  ...(handlerMs > LONG_MS ? [0.25, 0.75, 0.9].map((part) => [part * handlerMs]) : []),
 ];
 
 export const IN_EACH_HALF: Spread = (handlerMs) => [[handlerMs / 4], [(3 * handlerMs) / 4]];
@@ -44,7 +44,7 @@ export const THROUGHOUT: Spread = (handlerMs, prng) => {
   const offset = prng.between('delay', 25, 75) / 100;
   const delays = Array.from({ length: parts }, (_, part) => ((part + offset) * handlerMs) / parts);
   // The last write is often the only thing between the one before it and the ack.
-  const last = handlerMs > 2 * PARTS_MAX * QUICK_MS ? [handlerMs - QUICK_MS] : [];
+  const last = handlerMs > LONG_MS ? [handlerMs - QUICK_MS] : [];
   return [...delays, ...last].map((ms) => [ms]);
 };
 
@@ -150,7 +150,14 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
   const leastMs = minOf(own.map(heldMsOf));
   const quickest = own.find((end) => heldMsOf(end) <= AS_QUICK * leastMs)!;
   const longestMs = maxOf(service.steps.map(({ handling }) => handling?.workMs ?? 0));
-  const mayOverlap = heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
+  // Handlers that begin at once and then queue for a lock end just like those that take turns.
+  const mayQueueInside =
+    workMs > LONG_MS &&
+    own.length === site.steps.length &&
+    leastMs < 2 * workMs &&
+    heldMs > 1.5 * leastMs;
+  const mayOverlap =
+    mayQueueInside || (heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs));
   // With one ack for a batch, work begins once for each batch.
   const workNth = (round: number): number =>
     own.length < site.steps.length ? placeIn(own.length, round) : nthIn(site, round);

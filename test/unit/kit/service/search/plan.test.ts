@@ -94,6 +94,11 @@ it('random kills fall into both halves of the handler of each kind, for drawn se
   }
 });
 
+it('the first of the messages that queue gets kills too, since all handlers may have begun with it', () => {
+  const points = pointsOf(baselineOf(work([150, 150], 'serial', () => 0)), 'randomKill');
+  expect(points.filter(({ at, nth }) => at === undefined && nth === 1)).toHaveLength(5);
+});
+
 it('a quick handler gets one signal, also if messages queue up behind a slow first one', () => {
   const messages = [30, 31, 32, 33, 34, 35, 101].map((ackedMs, at) => {
     const receivedMs = at < 6 ? at : 100;
