@@ -31,7 +31,6 @@ export class Leftovers {
   readonly #spent: readonly number[];
   /** By server, in rising order. */
   readonly #expired: ReadonlyMap<string, readonly number[]>;
-  #lastExpired: Obstacle | null = null;
   /** By server: the last overdue message that it was seen to have removed. */
   readonly #cleared = new Map<string, number>();
 
@@ -57,19 +56,17 @@ export class Leftovers {
     return sumOf([...copies.values()], ({ messages }) => messages);
   }
 
-  /** The load that had outlived `max_age` at the start of this wait. A failed read changes nothing. */
+  /** The load that had outlived `max_age` at the start of this wait. Errors: timeout, originRefused. */
   async findExpired(): Promise<Obstacle | null> {
     const { monitor, read } = this.#options;
     for (const [server, seqs] of this.#expired) {
       const { first = 1 } = monitor.copiesOf(this.#stream.name).get(server) ?? {};
       const range = { first: Math.max(first, seqs[0] ?? 1), last: seqs.at(-1) ?? 0 };
-      const now =
-        range.first > range.last ? new Map() : await read(server, range).catch(() => null);
-      if (now === null) return this.#lastExpired;
+      if (range.first > range.last) continue;
+      const now = await read(server, range);
       const { length: amount } = seqs.filter((seq) => now.has(seq));
       const text = `${server} holds ${counted(amount, 'message')} beyond its max_age`;
-      if (amount > 0)
-        return (this.#lastExpired = { symptom: 'lingering', amount, parts: ['max_age'], text });
+      if (amount > 0) return { symptom: 'lingering', amount, parts: ['max_age'], text };
     }
     return null;
   }

@@ -69,6 +69,7 @@ export function seenIn(
     copies,
     held: fullest.held,
     seqOf,
+    found,
     isAcknowledged,
     passedMs,
     markers,

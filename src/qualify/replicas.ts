@@ -3,6 +3,7 @@
  * removed what they must not keep. Each wait returns what stood in its way; null: nothing did.
  */
 import { maxOf, minOf, sumOf } from '../base/collections.js';
+import { LockstepError } from '../base/errors.js';
 import type { Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { counted, grouped, listed } from '../base/text.js';
@@ -17,6 +18,7 @@ import { Room } from './room.js';
 import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
+import { SKIPPABLE } from './untested.js';
 import type { Seen } from './workloads/workload.js';
 
 /** A timer removes the leftovers of a fault within 150 s. Upstream: jetstream_cluster.go, cist. */
@@ -50,12 +52,18 @@ export class Replicas {
     return this.#watch.until(() => this.#watch.orUnavailable(attempt()));
   }
 
-  /** The last of these messages that its origin still holds. Errors: timeout, originRefused. */
+  /** The last of these messages that its origin still gives out. */
   async #lastInOrigin(messages: readonly Published[]): Promise<Published | undefined> {
     const { origin } = this.#stream;
     if (origin?.mayLackMessages !== true) return messages.at(-1);
-    for (const message of messages.toReversed())
-      if ((await this.#options.admin.messageAt(origin.name, message.seq!)) !== null) return message;
+    const holds = async ({ seq }: Published): Promise<boolean> =>
+      (await this.#options.admin.messageAt(origin.name, seq!)) !== null;
+    try {
+      for (const message of messages.toReversed()) if (await holds(message)) return message;
+    } catch (error) {
+      // That is for the check of the origin to report.
+      if (!(error instanceof LockstepError)) throw error;
+    }
     return undefined;
   }
 
@@ -136,11 +144,14 @@ export class Replicas {
     const { servers } = this;
     if (servers === null || this.#stream.hasLeftovers) return null;
     const leftovers = new Leftovers(this.#stream, seen, { admin, monitor, servers, read });
-    const expired = await this.#watch.until(
-      () => leftovers.findExpired(),
+    const late = await this.#watch.until(
+      () => this.#watch.orUnavailable(leftovers.findExpired()),
       () => 0,
       EXPIRY_GRACE_MS,
     );
+    // That wait is too short to blame a copy that cannot be read.
+    const expired = late?.symptom === 'lingering' ? late : null;
+    if (late !== expired) this.#stream.untested.push(SKIPPABLE.expiry);
     const kept = await this.#watch.until(
       () => this.#watch.orUnavailable(leftovers.find()),
       () => -leftovers.total,

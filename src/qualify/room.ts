@@ -93,7 +93,7 @@ export class Room {
 
   /** The changes that lift the limits at which it refuses messages; null: the checks reach no such limit. */
   get lifts(): Json | null {
-    const { revisions, publisher } = this.#stream;
+    const { revisions, publisher, origin } = this.#stream;
     this.#countNew();
     const ofMessage =
       maxOf([this.#largest, WORKLOAD_SIZE_MAX, ...publisher.sizes]) + RECORD_BYTES_MAX;
@@ -103,7 +103,8 @@ export class Room {
     const isNear = (config: Json): boolean =>
       ofMessage > limitOf(config, 'max_msg_size') || mayRefuse(config, usage);
     // Only without the limits does it show whether they have wrongly refused a size.
-    const isNeeded = revisions.possible.some(isNear) || publisher.neverAccepted.length > 0;
+    const isNeeded =
+      revisions.possible.some(isNear) || (origin === null && publisher.neverAccepted.length > 0);
     if (lifts.length === 0 || !isNeeded) return null;
     return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
   }

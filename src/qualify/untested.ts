@@ -65,6 +65,7 @@ const REMARKS = new Map([
 export const SKIPPABLE = {
   content: 'the content',
   afterStall: 'the checks after the stall',
+  expiry: 'the expiry of the last messages',
   writes: 'writes during the faults',
   contentWithinLimits: 'the content within the limits',
 } as const;

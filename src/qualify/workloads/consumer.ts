@@ -219,9 +219,10 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   /** A copy may never have got a message, so only the messages of publishers count. */
-  #passedOver({ held, removedMs, seqOf }: Seen): Obstacle[] {
+  #passedOver({ held, removedMs, found }: Seen): Obstacle[] {
     const { configs, ledger, mayForget } = this.#context;
     if (originsOf(configs()[0]!).length > 0) return [];
+    const seqOf = (message: Published): number | null => message.seq ?? found.get(message) ?? null;
     const missed = ledger.messages.filter((message) => {
       const seq = seqOf(message);
       return (

@@ -97,6 +97,8 @@ export interface Seen {
   readonly held: Copy['held'];
   /** The sequence under which a message was acknowledged, found or delivered; null: there is none. */
   readonly seqOf: (message: Published) => number | null;
+  /** The sequences of the unanswered messages that a replica was seen to store. Only for these are the removals known. */
+  readonly found: ReadonlyMap<Published, number>;
   /** Whether an acknowledgement has named a sequence. */
   readonly isAcknowledged: (seq: number) => boolean;
   /** The earliest time at which a sequence can be gone, unless its subject got newer messages. */

@@ -33,6 +33,7 @@ SHARED.disturbances.overMs = 1;
 const EMPTY = { messages: 0, bytes: 0, first_seq: 0, last_seq: 0 };
 const PER_SUBJECT = { discard: 'new', discard_new_per_subject: true, max_msgs_per_subject: 5 };
 const NOTHING = {
+  found: new Map(),
   held: new Map(),
   copies: [],
   removedMs: () => 0,

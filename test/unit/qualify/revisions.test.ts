@@ -86,6 +86,7 @@ it.each<[Json, Json]>([
   [{ subject_delete_marker_ttl: 2e9 }, { subject_delete_marker_ttl: 0 }],
   [{ max_consumers: 5 }, { max_consumers: -1 }],
   [{ consumer_limits: { max_ack_pending: 1 } }, { consumer_limits: {} }],
+  [{ placement: { tags: ['a'] } }, { placement: {} }],
   [{ republish: { src: '>', dest: 'out.>' } }, { republish: null }],
 ])('%j has to go after %j, whatever the servers confirm', (old, changes) => {
   const revisions = new Revisions({ name: 'S', ...old }, null);
