@@ -1,5 +1,5 @@
 /** Finds the damage that shows after the last reading of a stream, while a run checks other streams. */
-import { maxOf } from '../base/collections.js';
+import { maxOf, minOf } from '../base/collections.js';
 import { counted, grouped, listed } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import type { Checked } from './check.js';
@@ -47,23 +47,47 @@ export class LastLook {
       ...beyondLedger(this.#stream, replicas.servers ?? [], disturbances),
       ...goneAfterReading(this.#stream, copies, disturbances),
       ...this.#stream.consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
+      ...this.#stream.alterations.obstacles,
       ...(overwritten === null ? [] : [overwritten]),
     ];
   }
 
   #losses(readMs: number, copies: readonly Copy[], { removedMs }: Checked): Obstacle[] {
-    const { config, hasMarkers, watch } = this.#stream;
+    const { config, hasMarkers, mayLackMessages, watch } = this.#stream;
     // A marker can remove the messages of its subject.
-    if (hasMarkers || copies.length === 0) return [];
+    if ((hasMarkers && mayLackMessages) || copies.length === 0) return [];
     // The followers of a queue were not read, and have to keep what their leader has to.
     const all = isQueue(config)
       ? (this.#recovery.replicas.servers ?? []).map((server) => ({ ...copies[0]!, server }))
       : copies;
-    // Under its other limits, a message only takes the place of another.
-    const keepsCount =
-      hasSources(config) &&
-      ['max_age', 'max_bytes'].every((key) => limitOf(config, key) === Infinity);
-    return lossesSince(readMs, all, watch.sightings, keepsCount ? () => Infinity : removedMs);
+    const later = all.map((copy) => this.#withLater(copy));
+    return lossesSince(
+      readMs,
+      later,
+      watch.sightings,
+      this.#keepsCount(copies) ? () => Infinity : removedMs,
+    );
+  }
+
+  /** Adds what it has acknowledged since, and this copy has come to. */
+  #withLater(copy: Copy): Copy {
+    const { origin, ledger, watch } = this.#stream;
+    const reports = (watch.sightings.get(copy.server) ?? []).slice(-REPORTS);
+    const [read, last] = [maxOf([0, ...copy.held.keys()]), minOf(reports.map((each) => each.last))];
+    const later = (origin === null ? ledger.messages : []).flatMap((each) =>
+      each.seq !== null && each.seq > read && each.seq <= last ? [[each.seq, each] as const] : [],
+    );
+    return { ...copy, held: new Map([...copy.held, ...later]) };
+  }
+
+  /** In a stream with sources, only time removes a message, or a new one. With `max_bytes` that can remove several. */
+  #keepsCount(copies: readonly Copy[]): boolean {
+    const { name, config, mayHaveAged } = this.#stream;
+    const { last } = this.#options.monitor.furthest(name);
+    const isStill = copies.every(({ held }) => held.has(last));
+    return (
+      hasSources(config) && !mayHaveAged && (isStill || limitOf(config, 'max_bytes') === Infinity)
+    );
   }
 
   /** What is gone or has other settings. A server that does not answer leaves the run undecided, not this stream. */

@@ -12,6 +12,10 @@ export const ID_HEADER = 'Lockstep-Id';
 /** A server raises a time to live to that of its delete markers. Upstream: stream.go, JSMessageTTL. */
 const LONGER_TTL_BYTES = 10;
 const ADDED_BY_READINGS = /^Nats-(?!Msg-Id$|Rollup$|Stream-Source$)/;
+/** The headers of a stored message have no status. */
+const HEADER_BLOCK = /^(NATS\/1\.0\r\n([^:\r\n]+:[^\r\n]*\r\n)*\r\n)?$/;
+/** It stands among the headers that were read, if clients could refuse their form. */
+const BROKEN_BLOCK = ['header block', 'broken'] as const;
 
 export interface Published {
   /** Its position in the ledger. */
@@ -60,7 +64,8 @@ export interface Found extends Pick<StoredMessage, 'seq' | 'timestamp' | 'payloa
 export type Identify = (found: Found) => Published | null | undefined;
 
 export function foundInStore(stored: StoredMessage): Found {
-  const headers = headerPairs(Buffer.from(stored.headers).toString('latin1'));
+  const text = Buffer.from(stored.headers).toString('latin1');
+  const headers = [...headerPairs(text), ...(HEADER_BLOCK.test(text) ? [] : [BROKEN_BLOCK])];
   return { ...stored, subject: subjectOf(stored), headers };
 }
 
@@ -68,7 +73,13 @@ export function foundInDelivery({ seq, timestamp, subject, data, headers }: Rece
   const pairs = [...(headers ?? [])].flatMap(([name, values]) =>
     values.map((value) => [name, value] as const),
   );
-  return { seq, timestamp, subject, payload: data, headers: pairs };
+  return {
+    seq,
+    timestamp,
+    subject,
+    payload: data,
+    headers: headers?.code ? [...pairs, BROKEN_BLOCK] : pairs,
+  };
 }
 
 /** Every second message has a header, if there is room for it. So has each one of a workload. */

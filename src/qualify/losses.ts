@@ -55,6 +55,7 @@ export class Losses {
   readonly #watched: Watched;
   readonly #removals: readonly Removal[];
   readonly #markersUntilMs: ReadonlyMap<number, number>;
+  /** Whether any subject can have exceeded its limit. */
   readonly #limitsSubjects: boolean;
   /** For each entry: whether the mirror may never have got it. */
   readonly #isOvertaken: readonly boolean[];
@@ -77,7 +78,10 @@ export class Losses {
     this.#removals = removalsOf(history.periods, entries, stays, history.watched.sightings);
     for (const [at, removal] of this.#removals.entries())
       removal.inAnyOrderMs = Math.min(removal.inAnyOrderMs, releasesMs[at]!);
-    this.#limitsSubjects = history.periods.some(({ facts }) => facts.maxPerSubject > 0);
+    const most = mostOnOneSubject(entries);
+    this.#limitsSubjects = history.periods.some(
+      ({ facts }) => facts.maxPerSubject > 0 && most > facts.maxPerSubject,
+    );
     this.#isOvertaken = overtaken(seqs, history, copies);
     const passedMs = history.origin === null ? [] : passedAt(seqs, history.watched.sightings);
     this.#awaitedMs = passedMs.map((atMs) => (atMs === Infinity ? 0 : atMs - SEEN_WITHIN_MS));
@@ -160,6 +164,15 @@ export class Losses {
     }
     return count;
   }
+}
+
+/** An unknown message can be on any subject. */
+function mostOnOneSubject(entries: readonly Entry[]): number {
+  const counts = new Map<string | null, number>();
+  for (const { subject } of entries) counts.set(subject, (counts.get(subject) ?? 0) + 1);
+  const unknown = counts.get(null) ?? 0;
+  counts.delete(null);
+  return unknown + maxOf([0, ...counts.values()]);
 }
 
 function overtaken(

@@ -29,6 +29,9 @@ export async function readCopy(
   const held = new Map<number, Published | null>();
   if (last < from) return held;
   const byRequests = isQueue(config);
+  const firstNow = async (): Promise<number> =>
+    (await withRetries(() => access.api.stream(stream))).first;
+  const goneBelow = byRequests ? await firstNow() : 0;
   const request = { stream, replica: server, from, to: last, bytesPerSecond: null, byRequests };
   for await (const batch of batchesOf(await openReader(access, request))) {
     for (const stored of messagesOf(batch)) {
@@ -40,8 +43,8 @@ export async function readCopy(
   }
   if (!byRequests) return held;
   // What expires between two requests would look like a hole after an older message.
-  const { first } = await withRetries(() => access.api.stream(stream));
-  return new Map([...held].filter(([seq]) => seq >= first));
+  const first = await firstNow();
+  return new Map([...held].filter(([seq]) => seq >= first || seq < goneBelow));
 }
 
 /** Null: no copy was read. */

@@ -55,7 +55,7 @@ export class Replicas {
   /** The last of these messages that its origin still gives out. */
   async #lastInOrigin(messages: readonly Published[]): Promise<Published | undefined> {
     const { origin } = this.#stream;
-    if (origin?.mayLackMessages !== true) return messages.at(-1);
+    if (origin?.canRemove !== true) return messages.at(-1);
     const holds = async ({ seq }: Published): Promise<boolean> =>
       (await this.#options.admin.messageAt(origin.name, seq!)) !== null;
     try {

@@ -152,11 +152,14 @@ function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Differ
 
 function wrongIn({ server, held }: Copy, other: Copy): Difference[] {
   const seen = new Set<Published | null>();
+  const ofOther = new Set(other.held.values());
+  const isElsewhere = (seq: number, message: Published): boolean =>
+    other.held.has(seq) ? other.held.get(seq) !== message : ofOther.has(message);
   const seqs = { changed: [] as number[], duplicated: [] as number[], shifted: [] as number[] };
   for (const [seq, message] of held) {
     if (message === null) seqs.changed.push(seq);
     else if (seen.has(message)) seqs.duplicated.push(seq);
-    else if ((other.held.get(seq) ?? message) !== message) seqs.shifted.push(seq);
+    else if (other.held.get(seq) !== null && isElsewhere(seq, message)) seqs.shifted.push(seq);
     seen.add(message);
   }
   const how = {

@@ -161,7 +161,7 @@ export class StreamCopies {
     const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
     // Where nothing removes messages, the last look needs no sequences for this.
     const hasToStay = ({ sentMs }: Published): boolean =>
-      stream.origin === null && stream.mayLackMessages && !stream.mayForget(sentMs, Date.now());
+      stream.origin === null && stream.canRemove && !stream.mayForget(sentMs, Date.now());
     return { published: ledger.messages, subjectOf, passedUntilMs, overMs, hasToStay, ...history };
   }
 

@@ -43,6 +43,7 @@ import {
 } from './limits.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
+import { mayHaveAged, mayHaveOverflowed } from './reach.js';
 import { Revisions } from './revisions.js';
 import { StreamWatch } from './watch.js';
 import { TestedConsumer } from './workloads/consumer.js';
@@ -237,13 +238,33 @@ export class TestedStream {
     return `mirror, ${size}${limit === undefined ? '' : `, ${limit}`}`;
   }
 
-  /** Whether a limit or a client, also of a stream that it copies, can have removed a message. */
+  /** Whether it, or a stream that it copies, has a limit or a client that removes messages. */
+  get canRemove(): boolean {
+    return [this, ...this.origins].some(
+      (stream) => stream.periods(0).some(removesMessages) || stream.#hasRemovingClient,
+    );
+  }
+
+  /** Whether one of those can have removed a message so far. */
   get mayLackMessages(): boolean {
     return [this, ...this.origins].some(
       (stream) =>
-        stream.periods(0).some(removesMessages) ||
-        stream.clients.some((client) => 'releasedMs' in client),
+        stream.#hasRemovingClient ||
+        stream.mayHaveAged ||
+        mayHaveOverflowed(stream.periods(0), stream.#sent, stream.subjectOf),
     );
+  }
+
+  get mayHaveAged(): boolean {
+    return mayHaveAged(this.periods(Date.now()), this.#sent);
+  }
+
+  get #hasRemovingClient(): boolean {
+    return this.clients.some((client) => 'releasedMs' in client);
+  }
+
+  get #sent(): Published[] {
+    return this.#inputs.flatMap(({ ledger }) => ledger.messages);
   }
 
   /**
@@ -256,13 +277,13 @@ export class TestedStream {
     const isFree = (config: Json): boolean =>
       !isQueue(config) && numberOf(config['max_consumers']) <= 0;
     const removes = configs.some((config) => removesMessages({ facts: factsOfConfig(config) }));
-    return configs.every(isFree) && (removes || this.mayLackMessages);
+    return configs.every(isFree) && (removes || this.canRemove);
   }
 
   /** Call it after each poll. */
   observe(monitor: ClusterMonitor): void {
     this.watch.observe(monitor);
-    void this.watch.ask(monitor, this.mayLackMessages);
+    void this.watch.ask(monitor, this.canRemove);
     this.revisions.observe(monitor);
   }
 
