@@ -380,3 +380,20 @@ it('an unanswered message that its source was seen to store keeps its order too'
   );
   expect(differences.map(({ symptom }) => symptom)).toEqual(['shifted']);
 });
+
+it('replicas hold a message under different sequences, and the other one is a hole', () => {
+  const message: Published = { id: 0, subject: 'a', size: 16, sentMs: 0, seq: 1 };
+  const { differences } = checkSources(
+    {
+      sources: [{ name: 'A', selected: [message], found: new Map(), removedMs: () => Infinity }],
+      periods: [{ facts: factsOfConfig({ name: 'ALL' }), fromMs: 0, untilMs: 300 }],
+      subjectOf: ({ subject }) => subject,
+      sightings: new Map(),
+      strays: new Map(),
+      hasMarkers: false,
+      dueMs: 150,
+    },
+    [1, 2].map((seq) => ({ server: `n${seq}`, held: new Map([[seq, message]]), upTo: Infinity })),
+  );
+  expect(differences.map(({ symptom }) => symptom)).toEqual(['shifted']);
+});

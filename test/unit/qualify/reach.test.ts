@@ -1,0 +1,26 @@
+/** Ten messages on two subjects, the first at 0 s. It is now 30 s. */
+import { expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { factsOfConfig } from '../../../src/qualify/config.js';
+import type { Published } from '../../../src/qualify/ledger.js';
+import { mayHaveAged, mayHaveOverflowed } from '../../../src/qualify/reach.js';
+
+const SENT = Array.from({ length: 10 }, (_, id): Published => {
+  return { id, subject: id % 2 === 0 ? 'a' : 'b', size: 100, sentMs: 1_000 * id, seq: id + 1 };
+});
+
+it.each<[Json, boolean]>([
+  [{ max_age: 3_600e9 }, false],
+  [{ max_age: 30e9 }, true],
+  [{ max_msgs: 10 }, false],
+  [{ max_msgs: 9 }, true],
+  [{ max_msgs: 9, discard: 'new' }, false],
+  [{ max_bytes: 2 ** 20 }, false],
+  [{ max_bytes: 1_200 }, true],
+  [{ max_msgs_per_subject: 5 }, false],
+  [{ max_msgs_per_subject: 4 }, true],
+])('%j can have removed one: %s', (limits, can) => {
+  const periods = [{ facts: factsOfConfig({ name: 'S', ...limits }), fromMs: 0, untilMs: 30_000 }];
+  const hasOverflowed = mayHaveOverflowed(periods, SENT, ({ subject }) => subject);
+  expect(mayHaveAged(periods, SENT) || hasOverflowed).toBe(can);
+});
