@@ -1018,6 +1018,15 @@ it('the exchange of a batch is tried by its size, then by its place, and then le
   expect(faults.map(({ value }) => value?.expected.shape)).toEqual([shape, null, undefined]);
 });
 
+it('an exchange is tried after any request, before its place has to do', () => {
+  const point = { fault: 'loseDependencyRequest', at: 'ready', exchange: 2 } as const;
+  const goal = { points: [point], shape: { bytes: 90, after: 5, nth: 1 }, mayNotRecur: true };
+  const attempts = attemptsAt({ point, goal }, baselineOf([]), true);
+  const run = { failure: null, proof: missed('unreached', ''), trial: { elapsedMs: 1 } } as never;
+  const faults = [attempts.next(), attempts.next(run), attempts.next(run)];
+  expect(faults.map(({ value }) => value!.expected.shape?.after)).toEqual([5, null, undefined]);
+});
+
 it('an outage that no work followed comes before all work, if none can be held back', () => {
   const point = { fault: 'partition', service: 'shop', at: 'publish', nth: 2 } as const;
   const attempts = attemptsAt({ point, goal: { points: [point] } }, baselineOf([]), true);
