@@ -52,7 +52,13 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined && fault !== 'serverRestart')
     throw ruleError('arm', 'only serverRestart chooses a server: leave out server');
   if (point.response !== undefined) {
-    checkChoice('arm: response', point.response, ['noResponders', 'error', 'noLeader', 'noQuorum']);
+    checkChoice('arm: response', point.response, [
+      'noResponders',
+      'error',
+      'noLeader',
+      'noQuorum',
+      'electionEnds',
+    ]);
     if (fault !== 'refusePublish')
       throw ruleError('arm', 'only refusePublish chooses a response: leave out response');
   }

@@ -79,9 +79,10 @@ export interface FaultPoint {
   /**
    * Of `refusePublish`. `noResponders`, the default: that response for 1 s, on that kind of subject. `error`: an error of
    * JetStream for that one message and its retries. `noLeader`: no response for that message, and then "no responders"
-   * for 10 s. `noQuorum`: no response at all for 10 s. Each applies to all instances that share the work.
+   * for 10 s. `noQuorum`: no response at all for 10 s. `electionEnds`: "no responders" for that one message
+   * and its retries. Each applies to all instances that share the work.
    */
-  readonly response?: 'noResponders' | 'error' | 'noLeader' | 'noQuorum';
+  readonly response?: 'noResponders' | 'error' | 'noLeader' | 'noQuorum' | 'electionEnds';
   /** Of `sigterm`: the messages from `hold` on arrive one by one during the shutdown. Default false. */
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */

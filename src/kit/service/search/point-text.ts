@@ -7,6 +7,7 @@ const RESPONSES = {
   error: 'error response',
   noLeader: 'no leader',
   noQuorum: 'no quorum',
+  electionEnds: 'only that message',
 };
 
 /** `killBeforeAck (worker, JOBS, ack 3)`. */

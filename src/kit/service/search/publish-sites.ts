@@ -163,6 +163,14 @@ export function isOnlyForRepeated(point: Point, { services }: Baseline): boolean
     .every((step) => ends.get(step)?.every(comesAgain) === true);
 }
 
+/** Whether the handler of the point's publish makes a further one there, which a refusal would fail too. */
+export function isFollowedInHandler(point: Point, { services }: Baseline): boolean {
+  const { steps } = services.find(({ name }) => name === point.service)!;
+  const own = steps.filter((step) => step.kind === 'publish' && isAt(point, step, false));
+  const step = own[(point.nth ?? 1) - 1]!;
+  return runsOf(own, steps).some((run) => run.slice(0, -1).includes(step));
+}
+
 /** The publishes that come before the same end of a handler. */
 function runsOf(own: readonly TimedStep[], steps: readonly TimedStep[]): TimedStep[][] {
   const ends = endsAfter(steps);

@@ -3,7 +3,7 @@ import { listed } from '../../../base/text.js';
 import type { Baseline } from './baseline.js';
 import type { Goal, Point, PointFinder } from './goal.js';
 import type { PlannedTrial } from './plan.js';
-import { isOnlyForRepeated } from './publish-sites.js';
+import { isFollowedInHandler, isOnlyForRepeated } from './publish-sites.js';
 import { siteText } from './sites.js';
 
 /**
@@ -18,6 +18,10 @@ export function withEachResponse(find: PointFinder): PointFinder {
     return [
       ...goals,
       ...goalsWith('error', goals),
+      ...goalsWith(
+        'electionEnds',
+        goals.filter(({ points }) => isFollowedInHandler(points[0]!, setting.baseline)),
+      ),
       ...goalsWith('noLeader', long),
       ...goalsWith('noQuorum', long),
     ];

@@ -77,6 +77,11 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   refusePublish: [
     { mistake: 'does not wait', checks: 'results', says: 'no stream takes it' },
     { mistake: 'ignores error responses', checks: 'results', says: "response: 'error'" },
+    {
+      mistake: 'ignores no responders before a second publish',
+      checks: 'results',
+      says: "response: 'electionEnds'",
+    },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
     { mistake: 'retries for three seconds', checks: 'results', says: "response: 'noLeader'" },
     { mistake: 'gives up after two time-outs', checks: 'results', says: "response: 'noQuorum'" },

@@ -93,10 +93,13 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   const forMs = isOutage ? OUTAGE_MS : REFUSED_FOR_MS;
   const untilMs = Date.now() + forMs;
   // If the handler's next publish failed too, its retry would repair an error that it has ignored.
-  const refusal: Rule =
-    point.response === 'error'
-      ? { fits: repeatsOf(label), untilMs, body: errorResponse(subject, parts.traffic.steps) }
-      : { fits: (each) => matches(pattern, each.subject), untilMs, isOutage };
+  const isForOne = point.response === 'error' || point.response === 'electionEnds';
+  const refusal: Rule = {
+    fits: isForOne ? repeatsOf(label) : (each) => matches(pattern, each.subject),
+    untilMs,
+    isOutage,
+    ...(point.response === 'error' && { body: errorResponse(subject, parts.traffic.steps) }),
+  };
   // Another instance would get its redelivery through.
   const observers = [service, ...siblingsOf(service, on.services)].map(
     ({ proxies }) => proxies.observer,
@@ -138,6 +141,7 @@ export function refusedOnOpenConnection(
   const [attempts, length] = [counted(refused, 'attempt'), duration(OUTAGE_MS, 0)];
   const seen = {
     noResponders: `${attempts} refused`,
+    electionEnds: `${attempts} of one message refused`,
     error: `${attempts} refused as "${ERROR.description}"`,
     noLeader: `1 attempt unanswered and ${refused - 1} refused in ${length}`,
     noQuorum: `${attempts} unanswered in ${length}`,
