@@ -42,11 +42,7 @@ export function* attemptsAt(
     // If the size of its request varies, as that of a batch does, the place of an exchange has to do.
     else if (!isUnreached || shape === null) point = anotherWay(point, proof!, baseline);
     lingers ||= isUnreached;
-    // The request before it may have been a ping.
-    shape =
-      isUnreached && goal.mayNotRecur === true && shape !== null && shape.after !== null
-        ? { ...shape, after: null }
-        : null;
+    shape = (isUnreached && shape === goal.shape && goal.wordedShape) || null;
   }
 }
 

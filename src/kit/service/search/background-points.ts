@@ -36,7 +36,7 @@ export function backgroundGoals(
   const struck = [...paced.struck, ...sized.map(({ at }) => own[at]!)];
   return [...sized, ...byWording(own, struck)]
     .flatMap((choice) => [choice, ...withOtherResponse(own, choice)])
-    .map((choice) => goalOf(choice, where));
+    .map((choice) => ({ ...goalOf(choice, where), ...wordedOf(own, choice) }));
 }
 
 /**
@@ -110,6 +110,14 @@ function withOtherResponse(own: readonly Exchange[], { shape }: Choice): Choice[
   return sides
     .slice(small! < large! ? 0 : 1)
     .map((each) => ({ at: indexesOf(own, each)[0]!, shape: each }));
+}
+
+/** The request before an exchange may have been a ping. */
+function wordedOf(own: readonly Exchange[], { at, shape }: Choice): Pick<Goal, 'wordedShape'> {
+  const [wording] = own[at]!.wordings;
+  if (shape.after === null || wording === undefined) return {};
+  const worded = { ...shape, after: null, wording };
+  return { wordedShape: { ...worded, nth: indexesOf(own, worded).indexOf(at) + 1 } };
 }
 
 /** Places count for each instance by itself. */

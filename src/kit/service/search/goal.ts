@@ -21,6 +21,8 @@ export interface Goal {
   readonly path?: Aim;
   /** Of a point at an exchange: what recognises it. */
   readonly shape?: Shape;
+  /** The same by its words, whatever came before it. */
+  readonly wordedShape?: Shape;
   /** Whether that exchange got no response, as a goodbye does. */
   readonly isUnanswered?: boolean;
   /** Whether that exchange belongs to no message, so that another trial may not have it. */

@@ -1018,9 +1018,15 @@ it('the exchange of a batch is tried by its size, then by its place, and then le
   expect(faults.map(({ value }) => value?.expected.shape)).toEqual([shape, null, undefined]);
 });
 
-it('an exchange is tried after any request, before its place has to do', () => {
+it('an exchange is tried by its words, before its place has to do', () => {
   const point = { fault: 'loseDependencyRequest', at: 'ready', exchange: 2 } as const;
-  const goal = { points: [point], shape: { bytes: 90, after: 5, nth: 1 }, mayNotRecur: true };
+  const shape = { bytes: 90, after: 5, nth: 1 };
+  const goal = {
+    points: [point],
+    shape,
+    wordedShape: { ...shape, after: null },
+    mayNotRecur: true,
+  };
   const attempts = attemptsAt({ point, goal }, baselineOf([]), true);
   const run = { failure: null, proof: missed('unreached', ''), trial: { elapsedMs: 1 } } as never;
   const faults = [attempts.next(), attempts.next(run), attempts.next(run)];
