@@ -232,7 +232,7 @@ function wantedOf(key: string, sent: Json, answer: Json): unknown {
   // Where these are cleared, no server puts a default of its own.
   if (key === 'max_consumers' && key in sent) return Math.max(0, numberOf(inner)) || -1;
   if (['consumer_limits', 'subject_delete_marker_ttl'].includes(key) && key in sent) return inner;
-  if (key === 'placement' && key in sent && !isSet(inner)) return undefined;
+  if (key === 'placement' && key in sent && settingOf(inner) === undefined) return undefined;
   if (inner === null && ['metadata', 'republish'].includes(key)) return undefined;
   if (!isObject(inner)) return isBinding(sent, key) ? inner : answer[key];
   // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.

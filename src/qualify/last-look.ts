@@ -60,7 +60,7 @@ export class LastLook {
     const all = isQueue(config)
       ? (this.#recovery.replicas.servers ?? []).map((server) => ({ ...copies[0]!, server }))
       : copies;
-    const later = all.map((copy) => this.#withLater(copy));
+    const later = all.map((copy) => this.#withLater(copy, readMs));
     return lossesSince(
       readMs,
       later,
@@ -70,12 +70,14 @@ export class LastLook {
   }
 
   /** Adds what it has acknowledged since, and this copy has come to. */
-  #withLater(copy: Copy): Copy {
+  #withLater(copy: Copy, readMs: number): Copy {
     const { origin, ledger, watch } = this.#stream;
     const reports = (watch.sightings.get(copy.server) ?? []).slice(-REPORTS);
-    const [read, last] = [maxOf([0, ...copy.held.keys()]), minOf(reports.map((each) => each.last))];
+    const last = minOf(reports.map((each) => each.last));
     const later = (origin === null ? ledger.messages : []).flatMap((each) =>
-      each.seq !== null && each.seq > read && each.seq <= last ? [[each.seq, each] as const] : [],
+      each.seq !== null && each.sentMs > readMs && each.seq <= last
+        ? [[each.seq, each] as const]
+        : [],
     );
     return { ...copy, held: new Map([...copy.held, ...later]) };
   }
@@ -85,8 +87,9 @@ export class LastLook {
     const { name, config, mayHaveAged } = this.#stream;
     const { last } = this.#options.monitor.furthest(name);
     const isStill = copies.every(({ held }) => held.has(last));
+    const lacks = (key: string): boolean => limitOf(config, key) === Infinity;
     return (
-      hasSources(config) && !mayHaveAged && (isStill || limitOf(config, 'max_bytes') === Infinity)
+      hasSources(config) && (!mayHaveAged || lacks('max_age')) && (isStill || lacks('max_bytes'))
     );
   }
 
@@ -152,7 +155,7 @@ export function lossesSince(
  * @param title  of a stream or a consumer
  * @param servers  those that had it when the stream was read
  */
-export function absenceOf(
+function absenceOf(
   title: string,
   servers: readonly string[],
   absent: readonly string[],

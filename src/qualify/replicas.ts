@@ -8,6 +8,7 @@ import type { Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { counted, grouped, listed } from '../base/text.js';
 import { placementOf } from '../nats/jetstream/descriptions.js';
+import { withRetries } from '../nats/jetstream/retry.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import { Arrivals } from './arrivals.js';
 import { limitOf, replicasOf } from './config.js';
@@ -55,14 +56,15 @@ export class Replicas {
   /** The last of these messages that its origin still gives out. */
   async #lastInOrigin(messages: readonly Published[]): Promise<Published | undefined> {
     const { origin } = this.#stream;
-    if (origin?.canRemove !== true) return messages.at(-1);
+    if (origin?.mayLackMessages !== true) return messages.at(-1);
     const holds = async ({ seq }: Published): Promise<boolean> =>
-      (await this.#options.admin.messageAt(origin.name, seq!)) !== null;
+      (await withRetries(() => this.#options.admin.messageAt(origin.name, seq!))) !== null;
     try {
       for (const message of messages.toReversed()) if (await holds(message)) return message;
     } catch (error) {
       // That is for the check of the origin to report.
       if (!(error instanceof LockstepError)) throw error;
+      this.#stream.untested.push(SKIPPABLE.contentWithinLimits);
     }
     return undefined;
   }

@@ -995,7 +995,7 @@ it.each([
 ])(
   'before a lift, a mirror lacks a message; its origin with limits holds it: %s',
   async (holds, symptom) => {
-    const { stream: origin } = await afterFaults({ max_age: 3_600e9 });
+    const { stream: origin } = await afterFaults({ max_age: 1e8 });
     origin.ledger.acknowledge(origin.ledger.add('S', 16, Date.now()), 1);
     const config = { mirror: { name: 'S' }, max_msg_size: 1_024 };
     const { recovery, admin } = await afterFaults(config, {}, { origin });

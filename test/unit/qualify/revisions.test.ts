@@ -96,6 +96,13 @@ it.each<[Json, Json]>([
   expect(revisions.outdatedKeys({ config })).toEqual([]);
 });
 
+it('a tag named default is no cleared placement', () => {
+  const config = { name: 'S', placement: { tags: ['default'] } };
+  const revisions = new Revisions(config, null);
+  revisions.confirm(config);
+  expect(revisions.outdatedKeys({ config })).toEqual([]);
+});
+
 it('notes the polls at which a copy lacks the update, and the end of each row', () => {
   const { lags } = after([OLD, OLD, 'down', 'down', OLD, NEW, NEW]);
   const rows = [...lags].map(([server, own]) => [server, own.map(({ hasFailed }) => hasFailed)]);
