@@ -42,7 +42,7 @@ export function* attemptsAt(
     // If the size of its request varies, as that of a batch does, the place of an exchange has to do.
     else if (!isUnreached || shape === null) point = anotherWay(point, proof!, baseline);
     lingers ||= isUnreached;
-    shape = (isUnreached && shape === goal.shape && goal.wordedShape) || null;
+    shape = isUnreached && shape === goal.shape ? (goal.wordedShape ?? null) : null;
   }
 }
 
