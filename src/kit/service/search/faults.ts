@@ -175,11 +175,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: connection.refusedOnOpenConnection,
     happens:
       'For 1 s no stream takes its publishes on one kind of subject. They get "no responders", as during an election. ' +
-      'In a second trial only one message and its retries get the JetStream error 10023, "insufficient resources". ' +
-      'In a third it is as if the leader of the stream had crashed: ' +
+      'In a second trial (`error response`) only one message and its retries get the JetStream error 10023, "insufficient resources". ' +
+      'In a third (`no leader`) it is as if the leader of the stream had crashed: ' +
       'one publish gets no response, and the others of all its instances "no responders" for 10 s. ' +
-      'In a fourth none gets a response for 10 s, as if that leader had lost its quorum. ' +
-      'If the handler publishes there again, a fifth has "no responders" for only one message and its retries.',
+      'In a fourth (`no quorum`) none gets a response for 10 s, as if that leader had lost its quorum. ' +
+      'If the handler publishes on that kind of subject again, a fifth (`only that message`) has "no responders" for one message and its retries.',
     shows:
       'The connection stayed open, and a request was refused or left unanswered. A pass counts them.',
     finds:

@@ -107,7 +107,7 @@ export function endedAtWork(
     return { ...missed('handlerDone', `the handler was done with ${label}`), handlerMs };
   return proved(
     wasOldest
-      ? `it had finished all before ${label}, but not that`
+      ? `${label} was its oldest unfinished message`
       : `it had ${label} and earlier ones in hand`,
   );
 }
