@@ -229,7 +229,7 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
 /** A server may add defaults to a mapping, but not to `metadata`. */
 function wantedOf(key: string, sent: Json, answer: Json): unknown {
   const inner = sent[key];
-  // Where these are cleared, no server puts a default of its own.
+  // Servers have no default for these keys, so a cleared one has to stay cleared.
   if (key === 'max_consumers' && key in sent) return Math.max(0, numberOf(inner)) || -1;
   if (['consumer_limits', 'subject_delete_marker_ttl'].includes(key) && key in sent) return inner;
   if (key === 'placement' && key in sent && settingOf(inner) === undefined) return undefined;

@@ -93,7 +93,7 @@ export class LastLook {
     );
   }
 
-  /** What is gone or has other settings. A server that does not answer leaves the run undecided, not this stream. */
+  /** Finds missing replicas and consumers, and changed settings. If a server is silent, the runner reports that. */
   async #changes(seen: Seen | null): Promise<Obstacle[]> {
     const { monitor } = this.#options;
     const { name, consumers, workloads } = this.#stream;

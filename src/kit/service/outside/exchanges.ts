@@ -43,7 +43,7 @@ export class Exchanges {
     if (this.all.length < EXCHANGES_MAX) this.all.push(exchange);
   }
 
-  /** How long the dependency has gone on after the first piece of its responses to such a request. */
+  /** The longest `restMs` among the requests of about this size to the same dependency. */
   restMsOf({ dependency, bytes }: Exchange): number {
     const alike = this.all.filter(
       (each) => each.dependency === dependency && isNear(each.bytes, bytes),
