@@ -3,7 +3,7 @@
  * explain a message only from the time at which they can have removed it. The limits of a mirror's
  * origin explain it only if they can have removed it before the mirror came to it.
  */
-import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
+import { countsBy, getOrInsert, maxOf, sumOf } from '../base/collections.js';
 import type { Published } from './ledger.js';
 import { removalsOf, type Entry, type LimitPeriod, type Removal, type Stay } from './limits.js';
 import { goneAt, passedAt, seenHeld, windowOf } from './sightings.js';
@@ -168,8 +168,7 @@ export class Losses {
 
 /** An unknown message can be on any subject. */
 function mostOnOneSubject(entries: readonly Entry[]): number {
-  const counts = new Map<string | null, number>();
-  for (const { subject } of entries) counts.set(subject, (counts.get(subject) ?? 0) + 1);
+  const counts = countsBy(entries, ({ subject }) => subject);
   const unknown = counts.get(null) ?? 0;
   counts.delete(null);
   return unknown + maxOf([0, ...counts.values()]);

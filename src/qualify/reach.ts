@@ -1,5 +1,5 @@
 /** Whether the limits of a stream can have acted so far. Those of real streams are mostly out of a run's reach. */
-import { maxOf, minOf, sumOf } from '../base/collections.js';
+import { countsBy, maxOf, minOf, sumOf } from '../base/collections.js';
 import { discardsOld } from '../verify/retention.js';
 import { bytesOf, type Published } from './ledger.js';
 import { CLOCK_SLACK_MS, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
@@ -18,8 +18,7 @@ export function mayHaveOverflowed(
   sent: readonly Published[],
   subjectOf: (message: Published) => string | null,
 ): boolean {
-  const counts = new Map<string | null, number>();
-  for (const subject of sent.map(subjectOf)) counts.set(subject, (counts.get(subject) ?? 0) + 1);
+  const counts = countsBy(sent, subjectOf);
   const bytes = sumOf(sent, (each) => bytesOf(each, subjectOf(each)) + RECORD_BYTES_MAX);
   const exceeds = (used: number, limit: number): boolean => limit > 0 && used > limit;
   return periods.some(

@@ -2,7 +2,7 @@
  * Whether the limits of a stream with sources explain a message that a copy lacks at the end. A limit
  * removes the oldest first, a source keeps its order, and only `max_age` or an update leaves room behind.
  */
-import { maxOf, sumOf } from '../base/collections.js';
+import { countsBy, maxOf, sumOf } from '../base/collections.js';
 import { discardsOld } from '../verify/retention.js';
 import { limitOf } from './config.js';
 import type { Published } from './ledger.js';
@@ -78,14 +78,4 @@ function remainingOf(all: readonly Published[], { held }: Copy): Published[] {
   const own = new Set(held.values());
   const newestMs = maxOf(Array.from(own, (each) => each?.sentMs ?? 0));
   return all.filter((each) => own.has(each) || each.sentMs > newestMs);
-}
-
-function countsBy(
-  messages: readonly Published[],
-  subjectOf: SourcesExpectation['subjectOf'],
-): Map<string | null, number> {
-  const counts = new Map<string | null, number>();
-  for (const subject of messages.map(subjectOf))
-    counts.set(subject, (counts.get(subject) ?? 0) + 1);
-  return counts;
 }
