@@ -141,8 +141,9 @@ export class Timeline {
       });
     const steps = this.#steps
       .filter((step) => step.label === label)
-      .map((step) => {
-        const { kind, attempt = null, isLost, isEarly = false } = step;
+      .map((step, at, own) => {
+        const { kind, attempt = null, isEarly = false } = step;
+        const isLost = step.isLost && own[at + 1]?.kind !== 'refusal';
         const action = actionText(kind, { attempt, isLost, isEarly });
         return { atMs: step.atMs - this.#faults.zeroMs, text: `${step.service} ${action}` };
       });

@@ -14,10 +14,14 @@ export class Circumstances {
   lastReply: Step | null = null;
   /** The messages that it had not finished. */
   inHand: readonly Step[] = [];
+  /** Those of them that it went on to acknowledge, without another delivery. */
+  readonly acknowledgedLater: Step[] = [];
   /** Why lockstep kept an ack wait; null: it did not. */
   remark: string | null = null;
   /** The messages that it received between SIGTERM and its end. */
   readonly inShutdown: Step[] = [];
+  /** The labels of the messages in hand that have had no ack and no delivery since. */
+  #open = new Set<string>();
   #hasBegun = false;
   #isInShutdown: (step: Step) => boolean = () => false;
 
@@ -25,6 +29,8 @@ export class Circumstances {
     if (step.isLost) return;
     if (step.isEarly === true) this.earlyDeliveries.push(step);
     if (this.#isInShutdown(step)) this.inShutdown.push(step);
+    if (step.kind === 'delivery') this.#open.delete(step.label);
+    if (step.kind === 'ack' && this.#open.delete(step.label)) this.acknowledgedLater.push(step);
     if (step.kind === 'reply' && !this.#hasBegun) this.lastReply = step;
     if (step.kind !== 'ack' || this.#hasBegun) return;
     if (this.acknowledged.push(step) > ACKS_MAX) this.acknowledged.shift();
@@ -41,5 +47,6 @@ export class Circumstances {
     this.#hasBegun = true;
     this.acknowledged = finished?.kind === 'ack' ? [...own, finished] : own;
     this.inHand = process.inHand.steps.filter(({ label }) => label !== finished?.label);
+    this.#open = new Set(this.inHand.map(({ label }) => label));
   }
 }

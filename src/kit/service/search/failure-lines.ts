@@ -72,6 +72,7 @@ function circumstanceLines({
   acknowledged,
   lastReply,
   inHand,
+  acknowledgedLater,
   inShutdown,
   earlyDeliveries,
   remark,
@@ -88,6 +89,9 @@ function circumstanceLines({
   const early = `${messagesText(earlyDeliveries)} came early, because lockstep asked for that`;
   return [
     ...(before.length === 0 ? replied : [`at the fault it had ${before.join(', and had ')}`]),
+    ...(acknowledgedLater.length === 0
+      ? []
+      : [`then it acknowledged ${messagesText(acknowledgedLater)} without another delivery`]),
     ...(inShutdown.length === 0 ? [] : [`in its shutdown it received ${messagesText(inShutdown)}`]),
     ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } turns that off`]),
     ...(remark === null ? [] : [remark]),

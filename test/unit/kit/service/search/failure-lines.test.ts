@@ -56,3 +56,17 @@ it('names what the process received in its shutdown, but not what the next one d
     failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
   ).toContain('in its shutdown it received seq 2 of S');
 });
+
+it('names what it had in hand, and acknowledged without another delivery', () => {
+  const circumstances = new Circumstances();
+  const stepOf = (kind: 'delivery' | 'ack', seq: number) =>
+    ({ service: 'api', kind, label: `seq ${seq}`, subject: '', stream: 'S', seq }) as const;
+  const process = { inHand: { steps: [stepOf('delivery', 1), stepOf('delivery', 2)] } };
+  circumstances.begin({ name: 'api', proxies: { observer: { process } } } as never, null, false);
+  for (const step of [stepOf('ack', 1), stepOf('delivery', 2), stepOf('ack', 2), stepOf('ack', 3)])
+    circumstances.add({ ...step, atMs: 0, isLost: false });
+  const run = { trial: {}, failure: { ...failure, nats: { ...nats, armed: { circumstances } } } };
+  expect(
+    failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
+  ).toContain('then it acknowledged seq 1 of S without another delivery');
+});

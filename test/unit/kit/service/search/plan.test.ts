@@ -911,7 +911,7 @@ describe('the result', () => {
     const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), () => proved(''));
     expect(last!.split('; ')).toEqual([
       'not tested: any fault but killBeforeAck',
-      'all in docs/service.md#what-the-search-cannot-see',
+      "all in lockstep's docs/service.md#what-the-search-cannot-see",
     ]);
   });
 
