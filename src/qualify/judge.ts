@@ -4,9 +4,14 @@ import { hasSources } from './config.js';
 import { Replicas } from './replicas.js';
 import type { JudgeOptions } from './stream-copies.js';
 import { SERIES_READING, StreamJudge, type Judgement } from './stream-judge.js';
-import { mergedReasons, symptomOf, symptomsOf, type StreamResult } from './stream-result.js';
+import {
+  mergedReasons,
+  symptomOf,
+  symptomsOf,
+  type Reason,
+  type StreamResult,
+} from './stream-result.js';
 import type { TestedStream } from './stream.js';
-import type { Obstacle } from './symptoms.js';
 
 /** A short `max_age` may empty a stream before it is read. It then gets new messages. */
 const READINGS_MAX = 4;
@@ -49,7 +54,7 @@ export async function judgeStreams(
   );
   await untilAnswering();
   const results = [...judgements, ...rested].map(
-    async (each) => (goesOn(each) ? withObstacles(each, await each.lastLook()) : each).result,
+    async (each) => (goesOn(each) ? withReasons(each, await each.lastLook()) : each).result,
   );
   return await Promise.all(results);
 }
@@ -97,16 +102,24 @@ async function atRest(
   options: JudgeOptions,
 ): Promise<Judgement> {
   const obstacle = goesOn(judgement) ? await new Replicas(stream, options).expire() : null;
-  return withObstacles(judgement, obstacle === null ? [] : [obstacle]);
+  return withReasons(judgement, obstacle === null ? [] : [symptomOf(obstacle)]);
 }
 
-function withObstacles(judgement: Judgement, obstacles: readonly Obstacle[]): Judgement {
-  if (obstacles.length === 0) return judgement;
-  const doubts = judgement.reasons.filter(({ symptom }) => symptom === null);
-  const reasons = mergedReasons(judgement.reasons, [...obstacles.map(symptomOf), ...doubts]);
+function withReasons(judgement: Judgement, added: readonly Reason[]): Judgement {
+  if (added.length === 0) return judgement;
+  const symptoms = mergedReasons(judgement.reasons, added).filter(({ symptom }) => symptom);
+  const doubts = [...judgement.reasons, ...added].filter(({ symptom }) => symptom === null);
+  const reasons = [...symptoms, ...doubts];
   const { verdict, symptom } = reasons.find((each) => each.verdict === 'violated') ?? reasons[0]!;
-  const found = { symptoms: symptomsOf(reasons), reasons: reasons.map(({ text }) => text) };
-  return { ...judgement, reasons, result: { ...judgement.result, verdict, symptom, ...found } };
+  const result = {
+    ...judgement.result,
+    verdict,
+    symptom,
+    symptoms: symptomsOf(reasons),
+    reasons: reasons.map(({ text }) => text),
+    doubts: doubts.map(({ text }) => text),
+  };
+  return { ...judgement, reasons, result };
 }
 
 function hasExpired(stream: TestedStream, { symptom, servers, matched }: StreamResult): boolean {

@@ -1,5 +1,6 @@
 /** Finds the damage that shows after the last reading of a stream, while a run checks other streams. */
 import { maxOf, minOf } from '../base/collections.js';
+import { toErrorData } from '../base/errors.js';
 import { counted, grouped, listed } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import type { Checked } from './check.js';
@@ -10,6 +11,7 @@ import { seenIn } from './reading.js';
 import type { Recovery } from './recovery.js';
 import type { Sightings } from './sightings.js';
 import { CONFIRM_AFTER_MS, type JudgeOptions, type Reading } from './stream-copies.js';
+import { symptomOf, undecided, type Reason } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Seen } from './workloads/workload.js';
 import { proven, type Obstacle } from './symptoms.js';
@@ -29,7 +31,7 @@ export class LastLook {
   }
 
   /** Errors: interrupted. */
-  async since({ check, copies, endMs }: Reading): Promise<Obstacle[]> {
+  async since({ check, copies, endMs }: Reading): Promise<Reason[]> {
     const { signal, disturbances } = this.#options;
     const read = seenIn(copies, check(), this.#stream);
     const isSuspect = (await this.#changes(read)).length > 0;
@@ -40,8 +42,7 @@ export class LastLook {
     const seen = seenIn(copies, checked, this.#stream);
     const { replicas } = this.#recovery;
     const { overwritten } = replicas;
-    return [
-      ...changes,
+    const found = [
       ...this.#losses(endMs, copies, checked),
       ...setBacks(endMs, replicas.servers ?? [], this.#stream.watch.sightings),
       ...beyondLedger(this.#stream, replicas.servers ?? [], disturbances),
@@ -50,6 +51,7 @@ export class LastLook {
       ...this.#stream.alterations.obstacles,
       ...(overwritten === null ? [] : [overwritten]),
     ];
+    return [...changes, ...found.map(symptomOf)];
   }
 
   #losses(readMs: number, copies: readonly Copy[], { removedMs }: Checked): Obstacle[] {
@@ -94,26 +96,32 @@ export class LastLook {
   }
 
   /** Finds missing replicas and consumers, and changed settings. If a server is silent, the runner reports that. */
-  async #changes(seen: Seen | null): Promise<Obstacle[]> {
+  async #changes(seen: Seen | null): Promise<Reason[]> {
     const { monitor } = this.#options;
     const { name, consumers, workloads } = this.#stream;
     if (!monitor.answersEverywhere) return [];
     const { outdated, servers: all } = this.#recovery.replicas;
     const servers = all ?? [];
     const lacking = servers.filter((server) => !monitor.copiesOf(name).has(server));
-    if (lacking.length > 0) return absenceOf('it', servers, lacking);
+    if (lacking.length > 0) return absenceOf('it', servers, lacking).map(symptomOf);
     const ofConsumers = consumers.map(async (consumer) => {
-      const absent = await consumer.absentFrom().catch(() => []);
-      const found = absenceOf(`its consumer ${consumer.name}`, servers, absent);
+      const found = absenceOf(
+        `its consumer ${consumer.name}`,
+        servers,
+        await consumer.absentFrom(),
+      );
       return found.map((each) => ({ ...each, consumer: consumer.name }));
     });
-    const ofLifecycle = await Promise.resolve(
-      seen && workloads.get('lifecycle')?.audit(seen),
-    ).catch(() => []);
+    const ofLifecycle = async (): Promise<Obstacle[]> => {
+      const found = (seen && (await workloads.get('lifecycle')?.audit(seen))) ?? [];
+      return found.map((each) => ({ ...each, workload: 'lifecycle' }));
+    };
+    const looks = await Promise.allSettled([...ofConsumers, ofLifecycle()]);
+    const found = looks.flatMap((look) => (look.status === 'fulfilled' ? look.value : []));
+    const failed = looks.find((look) => look.status === 'rejected');
     return [
-      ...(outdated === null ? [] : [outdated]),
-      ...(await Promise.all(ofConsumers)).flat(),
-      ...(ofLifecycle ?? []).map((each) => ({ ...each, workload: 'lifecycle' })),
+      ...[...(outdated === null ? [] : [outdated]), ...found].map(symptomOf),
+      ...(failed ? [undecided(`after it was read, ${toErrorData(failed.reason).message}`)] : []),
     ];
   }
 }

@@ -141,10 +141,10 @@ export class Replicas {
   }
 
   /** Waits until the stream has removed what it must not keep, on every replica. */
-  async cleanUp(seen: Seen, read: ReadCopy): Promise<Obstacle | null> {
+  async cleanUp(seen: Seen, read: ReadCopy): Promise<Obstacle[]> {
     const { admin, monitor, stallAtMostMs } = this.#options;
     const { servers } = this;
-    if (servers === null || this.#stream.hasLeftovers) return null;
+    if (servers === null || this.#stream.hasLeftovers) return [];
     const leftovers = new Leftovers(this.#stream, seen, { admin, monitor, servers, read });
     const late = await this.#watch.until(
       () => this.#watch.orUnavailable(leftovers.findExpired()),
@@ -159,9 +159,10 @@ export class Replicas {
       () => -leftovers.total,
       CLEAN_UP_STALLS * stallAtMostMs.copies,
     );
-    const obstacle = kept?.symptom === 'lingering' ? together([expired, kept]) : (kept ?? expired);
-    this.#stream.hasLeftovers = obstacle !== null;
-    return obstacle;
+    const found = kept?.symptom === 'lingering' ? [together([expired, kept])] : [expired, kept];
+    const obstacles = found.filter((each) => each !== null);
+    this.#stream.hasLeftovers = obstacles.length > 0;
+    return obstacles;
   }
 
   /** @param marker  the message that its replicas need. Unset: what the leader has, or nothing for a mirror. */

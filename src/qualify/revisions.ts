@@ -109,7 +109,7 @@ export class Revisions {
   }
 
   since(fromMs: number): StreamConfig[] {
-    return configsOf(this.#all.filter(({ untilMs }) => (untilMs ?? fromMs) >= fromMs));
+    return configsOf(this.#since(fromMs));
   }
 
   periods(nowMs: number): LimitPeriod[] {
@@ -264,10 +264,14 @@ export class Revisions {
 
   /** Whether `allow_direct` can have had both values since then. */
   #togglesDirect(fromMs: number): boolean {
-    const own = this.#all.filter(({ untilMs }) => (untilMs ?? fromMs) >= fromMs);
-    return (
-      new Set(own.map(({ config, answer }) => isSet((answer ?? config)['allow_direct']))).size > 1
+    const values = this.#since(fromMs).map(
+      ({ config, answer }) => (answer ?? config)['allow_direct'],
     );
+    return new Set(values.map(isSet)).size > 1;
+  }
+
+  #since(fromMs: number): Revision[] {
+    return this.#all.filter(({ untilMs }) => (untilMs ?? fromMs) >= fromMs);
   }
 
   /** The keys in which a reported configuration differs from the revision that is most like it, or the latest of those. */

@@ -56,7 +56,7 @@ export interface Judgement {
   /** Whether it also holds what was published, so that its copies can be checked. */
   readonly isSound: boolean;
   /** What the reports of its replicas, its copies and the deliveries of its consumers have proved since. */
-  readonly lastLook: () => Promise<Obstacle[]>;
+  readonly lastLook: () => Promise<Reason[]>;
 }
 
 export class StreamJudge {
@@ -110,8 +110,7 @@ export class StreamJudge {
     if (reading.failures.length > 0) untested.push(SKIPPABLE.contentWithinLimits);
     // A full stream refuses the marker without which it cannot remove a message. Upstream: filestore.go, handleRemovalOrSdm.
     const mayBeStuck = this.stream.ownsMarkers && new Room(this.stream).mayBeFull;
-    if (seen !== null && !mayBeStuck)
-      this.#passed(await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
+    if (seen !== null && !mayBeStuck) await this.#cleanUp(seen);
     const writers = [...workloads].flatMap(([name, each]) => (name === 'lifecycle' ? [] : each));
     if (await this.#recovery.hasRoomForSteps()) {
       await this.#step();
@@ -241,8 +240,11 @@ export class StreamJudge {
     const others = clients.filter((client) => !stalled.includes(client));
     const found = [this.#recovery.audit(seen, others), this.#recovery.proofs(seen, stalled)];
     pushAll(this.#obstacles, (await Promise.all(found)).flat());
-    if (this.#isOpen)
-      this.#passed(await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
+    if (this.#isOpen) await this.#cleanUp(seen);
+  }
+
+  async #cleanUp(seen: Seen): Promise<void> {
+    pushAll(this.#obstacles, await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
   }
 
   unjudged(origin: string): Judgement {

@@ -80,7 +80,7 @@ const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> 
   'republished messages': (config) => config['republish'] !== undefined,
 };
 /** The last text of every pass. That section has what no run tests. */
-const ALL_ELSE = 'all in docs/streams.md#what-is-not-tested';
+const ALL_ELSE = "all in lockstep's docs/streams.md#what-is-not-tested";
 
 /** By stream: the topics that were not tested. */
 export type Untested = ReadonlyMap<string, readonly string[]>;
@@ -270,7 +270,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
   ];
 }
 
-function namesText(streams: readonly string[]): string {
+export function namesText(streams: readonly string[]): string {
   if (streams.length <= NAMES_SHOWN) return listed(streams);
   const shown = streams.slice(0, NAMES_SHOWN - 1);
   return listed([...shown, `${grouped(streams.length - shown.length)} more`]);

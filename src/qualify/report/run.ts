@@ -13,6 +13,7 @@ import { findingsOf, subjectOf } from '../findings.js';
 import type { StreamResult } from '../stream-result.js';
 import { knownBugOf, likenessText } from '../known.js';
 import type { StreamsSummary } from '../run.js';
+import { namesText } from '../untested.js';
 
 /** How many lines each part shows without `--details`. */
 const SHOWN = 8;
@@ -115,12 +116,14 @@ function workloadLines({ name: stream, workloads }: StreamResult): string[] {
 }
 
 function faultText(fault: FaultOutcome): string {
-  const { kind, status, server, links, on, atMs, forMs, changedNothing } = fault;
+  const { kind, status, server, links, on, atMs, forMs, roles, changedNothing } = fault;
   // Replica r1 of a scenario is server n1.
   const what = `${kind} ${server ?? links?.replaceAll(/\br(?=\d)/g, 'n') ?? on ?? ''}`.trimEnd();
   const length = forMs === undefined ? '' : ` for ${duration(forMs)}`;
+  const led = Object.keys(roles).filter((stream) => roles[stream] === 'leader');
+  const role = led.length === 0 ? '' : `, while it led ${namesText(led)}`;
   if (status === 'installed')
-    return `${what} at ${duration(atMs!)}${changedNothing === true ? ' changed nothing' : length}`;
+    return `${what} at ${duration(atMs!)}${changedNothing === true ? ' changed nothing' : length}${role}`;
   return `${what} ${status === 'indeterminate' ? 'may not have happened' : 'did not happen'}`;
 }
 

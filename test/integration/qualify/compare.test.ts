@@ -357,7 +357,7 @@ describe('the upgrade and the rollback', () => {
     const about = { old: '1', new: '2', config: null, runs: 1, maxRuns: 1, seed: 1, elapsedMs: 0 };
     expect(comparisonOf(rows, about).notTested).toEqual([
       'the checks after the stall of A in a: upgrade',
-      'all in docs/streams.md#what-is-not-tested',
+      "all in lockstep's docs/streams.md#what-is-not-tested",
     ]);
   });
 
@@ -391,7 +391,7 @@ it.each([
 
 it('a pass names its seeds, and ends with what was not tested', async () => {
   const comparison = await simulate({ old: healthy, next: healthy });
-  const texts = ['consumers', 'all in docs/streams.md#what-is-not-tested'];
+  const texts = ['consumers', "all in lockstep's docs/streams.md#what-is-not-tested"];
   const line = `not tested: ${texts.join('; ')}`;
   expect(runsOf(comparison)).toEqual([6]);
   expect(comparison.notTested).toEqual(texts);

@@ -674,7 +674,7 @@ it.each([
   const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
   const copies = recovery.replicas.servers.map((server) => ({ server, held }));
   const read: ReadCopy = (server) => Promise.resolve(server === keeper ? held : new Map());
-  const found = await recovery.replicas.cleanUp({ held, copies } as unknown as Seen, read);
+  const [found] = await recovery.replicas.cleanUp({ held, copies } as unknown as Seen, read);
   expect(found?.symptom).toBe(symptom);
 });
 
@@ -688,7 +688,7 @@ it.concurrent.each([
   stream.identify({ seq: 1, timestamp, subject: 'S', payload: Buffer.alloc(0), headers });
   admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
   recovery.replicas.servers = ['n1'];
-  expect((await recovery.replicas.cleanUp(NOTHING, vi.fn()))?.symptom).toBe(symptom);
+  expect((await recovery.replicas.cleanUp(NOTHING, vi.fn()))[0]?.symptom).toBe(symptom);
 });
 
 it.concurrent.each<[string, Json, string[], string | undefined]>([
@@ -700,7 +700,7 @@ it.concurrent.each<[string, Json, string[], string | undefined]>([
   const counts = ['n1', 'n2'].map((server, messages) => [server, { last: 3, messages }] as const);
   vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
   recovery.replicas.servers = servers;
-  expect((await recovery.replicas.cleanUp(NOTHING, vi.fn()))?.symptom).toBe(symptom);
+  expect((await recovery.replicas.cleanUp(NOTHING, vi.fn()))[0]?.symptom).toBe(symptom);
 });
 
 it.each<[string, Json, string[]]>([
@@ -822,7 +822,7 @@ it.concurrent.each<[string, Json, Json, number, number, string | undefined]>([
       copies: [{ server: 'n1', held }],
       removedMs,
     } as unknown as Seen;
-    expect((await recovery.replicas.cleanUp(seen, vi.fn()))?.symptom).toBe(symptom);
+    expect((await recovery.replicas.cleanUp(seen, vi.fn()))[0]?.symptom).toBe(symptom);
   },
 );
 
@@ -837,7 +837,7 @@ it('an unanswered message without a sequence excuses nothing that a follower kee
   vi.spyOn(monitor, 'furthest').mockReturnValue(counts.get('n2')!);
   recovery.replicas.servers = ['n1', 'n2'];
   const seen = { ...NOTHING, copies: [{ server: 'n1', held: new Map(), upTo: Infinity }] };
-  expect((await recovery.replicas.cleanUp(seen, vi.fn()))?.symptom).toBe('lingering');
+  expect((await recovery.replicas.cleanUp(seen, vi.fn()))[0]?.symptom).toBe('lingering');
 });
 
 describe('a consumer whose stream has expired', () => {
@@ -943,8 +943,18 @@ it('a message that the leader keeps does not hide those that a follower keeps', 
   admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
   recovery.replicas.servers = ['n1', 'n2'];
   const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
-  const found = await recovery.replicas.cleanUp({ ...NOTHING, held }, vi.fn());
+  const [found] = await recovery.replicas.cleanUp({ ...NOTHING, held }, vi.fn());
   expect(found).toMatchObject({ symptom: 'lingering', amount: 9, parts: ['replicas'] });
+});
+
+it('a clean-up that gets no response does not hide what has outlived max_age', async () => {
+  const { recovery } = await afterFaults({});
+  const expired = { symptom: 'lingering', parts: ['max_age'], isFinal: true, text: 'old' } as const;
+  vi.spyOn(Leftovers.prototype, 'findExpired').mockResolvedValueOnce(expired);
+  vi.spyOn(Leftovers.prototype, 'find').mockRejectedValue(new LockstepError('timeout', 'late'));
+  recovery.replicas.servers = ['n1'];
+  const found = await recovery.replicas.cleanUp(NOTHING, vi.fn()).finally(vi.restoreAllMocks);
+  expect(found.map(({ symptom }) => symptom)).toEqual(['lingering', 'unavailable']);
 });
 
 it('a stream has to take the sizes that an update has allowed', async () => {

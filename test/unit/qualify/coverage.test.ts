@@ -128,7 +128,7 @@ describe('not tested', () => {
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
-      'all in docs/streams.md#what-is-not-tested',
+      "all in lockstep's docs/streams.md#what-is-not-tested",
     ]);
   });
 

@@ -1,10 +1,11 @@
 /** No step after the faults may hide what a reading has shown, or keep a later one from showing more. */
 import { afterEach, expect, it, vi } from 'vitest';
 import { LockstepError } from '../../../../src/base/errors.js';
-import { numberOf, objectOf } from '../../../../src/base/json.js';
+import { numberOf, objectOf, type Json } from '../../../../src/base/json.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import { NatsServer } from '../../../../src/nats/servers/server.js';
+import { Inventory } from '../../../../src/qualify/inventory.js';
 import type { Identify } from '../../../../src/qualify/ledger.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
 import { Recovery } from '../../../../src/qualify/recovery.js';
@@ -16,9 +17,11 @@ import { TestedStream } from '../../../../src/qualify/stream.js';
 import { SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
 import { onServers } from '../../../support/nats/runs.js';
-import { runHarmed } from './harmed.js';
+import { runHarmed, type Harm } from './harmed.js';
 
 afterEach(() => vi.restoreAllMocks());
+
+const SHOWN = { color: false, details: false, quiet: false, logs: '', report: null, replay: '' };
 
 /** What the readings of a stream make of its messages. Undefined: one is missing. */
 function misread(stream: TestedStream): Identify {
@@ -68,15 +71,7 @@ onServers('the readings of a stream', () => {
     const { calls } = publish.mock;
     const sizes = [calls.slice(0, -360), calls.slice(-300)].map(ofCalls);
     expect([summary.verdict, ...sizes]).toEqual(['held', 3, 3]);
-    const shown = {
-      color: false,
-      details: false,
-      quiet: false,
-      logs: '',
-      report: null,
-      replay: '',
-    };
-    expect(renderStreamsRun(summary, shown)).toMatch(/partition n\d \| n\d n\d at .+ for \d/);
+    expect(renderStreamsRun(summary, SHOWN)).toMatch(/partition n\d \| n\d n\d at .+ for \d/);
   });
 
   it('follow an election, if a freeze has struck the leader and outlasted that', async () => {
@@ -88,6 +83,7 @@ onServers('the readings of a stream', () => {
       ],
     });
     expect(summary.faults.map(({ deposed }) => deposed)).toEqual([[], ['S']]);
+    expect(renderStreamsRun(summary, SHOWN).match(/freeze .*, while it led S$/gm)).toHaveLength(1);
   });
 
   it('find a server whose clients do not reach new subjects of a stream', async () => {
@@ -133,6 +129,20 @@ onServers('the readings of a stream', () => {
     });
   });
 
+  it('decide nothing if a server no longer lists its consumers after them', async () => {
+    const lists = vi.spyOn(Inventory.prototype, 'infosOf');
+    vi.spyOn(Replicas.prototype, 'expire').mockImplementation(() => {
+      lists.mockRejectedValue(new LockstepError('timeout', 'n1 does not list its streams'));
+      return Promise.resolve(null);
+    });
+    const streams = [{ config: { name: 'IDLE' }, consumers: ['books'] }];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary).toMatchObject({
+      verdict: 'inconclusive',
+      streams: [{ doubts: ['after it was read, n1 does not list its streams'] }],
+    });
+  });
+
   it('name the content that could not be read before a limit was lifted', async () => {
     const early = vi.spyOn(StreamCopies.prototype, 'readEarly');
     early.mockImplementation(async function (this: StreamCopies) {
@@ -151,29 +161,47 @@ onServers('the readings of a stream', () => {
     expect(summary.streams[0]!.reasons).toEqual(['batches fails', 'old']);
   });
 
-  it('do not pass a stream that loses a message while others are checked', async () => {
+  it.each<[string, object[], boolean]>([
+    ['that was read', [], false],
+    ['that it has acknowledged since', [], true],
+    [
+      'of a source, below its limit',
+      [{ name: 'ALL', sources: [{ name: 'S' }], max_msgs: 50 }],
+      false,
+    ],
+  ])('do not pass a stream that loses a message %s', async (_, copies, isNew) => {
     const observe = vi.spyOn(TestedStream.prototype, 'observe');
-    let isRead = false;
-    vi.spyOn(Replicas.prototype, 'expire').mockImplementation(async () => {
-      isRead = true;
-      const { watch, ledger } = observe.mock.contexts[0] as TestedStream;
-      const latest = (): unknown =>
-        watch.sightings
-          .get('n1')!
-          .slice(-2)
-          .map(({ messages }) => messages);
-      const left = ledger.acknowledged.size - 1;
-      await expect.poll(latest, { timeout: 30_000 }).toEqual([left, left]);
-      return null;
-    });
-    const { summary } = await runHarmed(
-      { servers: 1, streams: [{ config: { name: 'IDLE' } }] },
-      async (admin) => {
-        await vi.waitUntil(() => isRead, { timeout: 120_000 });
-        await admin.deleteMessage('IDLE', 3);
-      },
+    const expire = vi.spyOn(Replicas.prototype, 'expire');
+    let isHarmed = false;
+    for (let left = copies.length; left > 0; left--) expire.mockResolvedValueOnce(null);
+    expire.mockImplementation(() =>
+      vi.waitUntil(() => isHarmed, { timeout: 120_000 }).then(() => null),
     );
-    expect(summary.streams[0]!.reasons).toEqual(['n1 lost 1 message after it was read']);
+    const harm: Harm = async (admin) => {
+      await expect.poll(() => expire.mock.calls).toHaveLength(copies.length + 1);
+      const { name, watch, publisher } = observe.mock.contexts[copies.length] as TestedStream;
+      const state = async (): Promise<Json> => objectOf((await admin.streamInfo(name))['state']);
+      if (isNew) await publisher.mark();
+      await admin.deleteMessage(name, numberOf((await state())['last_seq']) - (isNew ? 0 : 1));
+      const { messages, last_seq: last } = await state();
+      const latest = (): unknown => watch.sightings.get('n1')!.slice(-2);
+      await expect.poll(latest).toMatchObject([0, 1].map(() => ({ messages, last })));
+      isHarmed = true;
+    };
+    const streams = [{ name: 'S' }, ...copies].map((config) => ({ config }));
+    const { summary } = await runHarmed({ servers: 1, streams }, harm);
+    expect(summary.streams.at(-1)!.reasons).toEqual(['n1 lost 1 message after it was read']);
+  });
+
+  it('keep what a workload has found before a limit was lifted', async () => {
+    const update = vi.spyOn(TestedStream.prototype, 'update');
+    const torn = { symptom: 'torn', isFinal: true, text: 'torn' } as const;
+    vi.spyOn(Recovery.prototype, 'proofs').mockImplementation((_, clients = []) =>
+      Promise.resolve(clients.length > 0 && update.mock.calls.length === 0 ? [torn] : []),
+    );
+    const streams = [{ config: { name: 'S', max_msg_size: 1_024 }, workloads: ['messageIds'] }];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary.streams[0]!.reasons).toEqual(['torn']);
   });
 
   it.each([
@@ -228,7 +256,7 @@ onServers('the readings of a stream', () => {
       const name = message!.subject;
       if (!update.mock.contexts.some((each) => (each as TestedStream).name === name))
         early.add(name);
-      return Promise.resolve(null);
+      return Promise.resolve([]);
     });
     const markers = { allow_msg_ttl: true, subject_delete_marker_ttl: 1e9 };
     const streams = [
