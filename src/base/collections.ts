@@ -43,3 +43,10 @@ export function countsBy<T, K>(items: readonly T[], keyOf: (item: T) => K): Map<
   for (const key of items.map(keyOf)) counts.set(key, (counts.get(key) ?? 0) + 1);
   return counts;
 }
+
+/** At most `count` items at even distances, with the first and the last. */
+export function spread<T>(items: readonly T[], count: number): T[] {
+  if (items.length <= count) return [...items];
+  const step = (items.length - 1) / Math.max(1, count - 1);
+  return Array.from({ length: count }, (_, at) => items[Math.round(at * step)]!);
+}

@@ -6,7 +6,7 @@
 import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { numberOf } from '../base/json.js';
-import { counted, grouped, groupedRange } from '../base/text.js';
+import { counted, duration, grouped, groupedRange } from '../base/text.js';
 import { rangesOf } from '../core/stream/ranges.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { Disturbances } from './disturbances.js';
@@ -32,8 +32,8 @@ export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'
   readonly subjectOf: (message: Published) => string | null;
   /** The delete markers that were read, by sequence. */
   readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
-  /** Whether no crash can have taken back an unanswered message that was read. Unset: one can. */
-  readonly hasToStay?: (message: Published) => boolean;
+  /** Whether to report an unanswered message that was read, and whose sequence another has taken. */
+  readonly reportsReplaced?: boolean;
   /** For a mirror: the check of its origin. */
   readonly origin: Checked | null;
 }
@@ -79,11 +79,14 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const history = withCopiedMarkers(expectation, entries);
   const losses = new Losses(entries, history, copies);
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
+  const lossesOn = (server: string): Losses => {
+    const own = periodsOn(server, periods);
+    return own === null ? losses : new Losses(entries, { ...history, periods: own }, copies);
+  };
+  const whole = new Set(copies.length === 0 ? [] : expectation.watched.sightings.keys());
   for (const copy of copies) {
-    const own = periodsOn(copy.server, periods);
-    const { fates, shortfall } = (
-      own === null ? losses : new Losses(entries, { ...history, periods: own }, copies)
-    ).of(copy);
+    const { fates, shortfall } = lossesOn(copy.server).of(copy);
+    if (shortfall !== null || fates.includes('lost')) whole.delete(copy.server);
     for (const [at, fate] of fates.entries()) {
       if (fate !== null) counts[fate]++;
       if (fate !== 'lost') continue;
@@ -100,6 +103,12 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     const { count: amount, ...range } = shortfall;
     const text = `${copy.server} lost ${counted(amount, 'message')} of ${groupedRange(range)}`;
     differences.addUnnamed({ symptom: 'lost', amount, text });
+  }
+  for (const server of whole) {
+    const gap = lossesOn(server).gapOf(server);
+    if (gap === null) continue;
+    const text = `${server} lacked ${counted(gap.count, 'message')} for ${duration(gap.forMs, 0)}`;
+    differences.addUnnamed({ symptom: 'lost', amount: gap.count, text });
   }
   const { matched, overtaken, lost } = counts;
   const removed = counts.removed + overtaken;
@@ -234,7 +243,7 @@ function placeMessages(
   return found;
 }
 
-/** An unanswered message that was read during the run has to stay, unless a crash gave its sequence away. */
+/** An unanswered message that was read during the run has to stay, unless its sequence went to another. */
 function placeStrays(
   { watched, published }: Expectation,
   copies: readonly Copy[],
@@ -249,7 +258,7 @@ function placeStrays(
 
 /** Reports the wrong messages that a replica held, and that are gone or replaced since. */
 function reportStrays(
-  { watched, published, origin, hasToStay }: Expectation,
+  { watched, published, origin, reportsReplaced = false }: Expectation,
   copies: readonly Copy[],
   found: Checked['found'],
   report: Report,
@@ -262,10 +271,9 @@ function reportStrays(
       continue;
     }
     if (copies.some(({ held }) => held.get(seq) === message)) continue;
-    // A crash may drop an unanswered message, and give its sequence to another.
     const isTaken = acknowledged.has(seq) || copies.some(({ held }) => held.has(seq));
     if (message.seq === null && isTaken) {
-      if (hasToStay?.(message) === true) report('diverged', EARLIER, seq);
+      if (reportsReplaced) report('diverged', EARLIER, seq);
       continue;
     }
     const own = message.seq ?? getOrInsert(places, message, () => seq);

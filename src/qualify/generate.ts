@@ -239,7 +239,7 @@ function eachInTurn({ prng, servers }: Cluster, isVolatile: boolean): StreamFaul
   }));
 }
 
-/** One stream gets another number of replicas for a while. Copies are left to a recipe of their own. */
+/** One stream gets another number of replicas, mostly for a while. Copies are left to a recipe of their own. */
 function scalings(
   configs: readonly StreamConfig[],
   { prng, servers }: Cluster,
@@ -252,10 +252,15 @@ function scalings(
   const config = prng.pick('scaled', scalable);
   const [stream, replicas] = [config.name, replicasOf(config)];
   const delay = `${prng.between('scaled for', LASTS_MS.min, LASTS_MS.max)}ms`;
-  return [
-    { id: 'scale', update: { num_replicas: replicas === 1 ? 3 : 1 }, stream, ...trigger },
-    { update: { num_replicas: replicas }, stream, after: 'scale', delay },
-  ];
+  const away = {
+    id: 'scale',
+    update: { num_replicas: replicas === 1 ? 3 : 1 },
+    stream,
+    ...trigger,
+  };
+  // Only replicas that stay are read.
+  if (replicas === 1 && prng.chance('stays scaled', 2, 3)) return [away];
+  return [away, { update: { num_replicas: replicas }, stream, after: 'scale', delay }];
 }
 
 function generateConfig(prng: Prng, at: number, servers: number, version: string): StreamConfig {

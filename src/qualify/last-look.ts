@@ -206,7 +206,7 @@ export function beyondLedger(
  * Where messages can be removed, the sequences under which they were read decide that.
  */
 export function goneAfterReading(
-  stream: Pick<TestedStream, 'origin' | 'ledger' | 'mayLackMessages' | 'mayForget'>,
+  stream: Pick<TestedStream, 'origin' | 'ledger' | 'mayLackMessages'>,
   copies: readonly Copy[],
   { passedUntilMs }: Pick<Disturbances, 'passedUntilMs'>,
 ): Obstacle[] {
@@ -218,8 +218,7 @@ export function goneAfterReading(
       message.wasRead === true &&
       message.seq === null &&
       !held.has(message) &&
-      passedUntilMs(message.sentMs) < newestMs &&
-      !stream.mayForget(message.sentMs, newestMs),
+      passedUntilMs(message.sentMs) < newestMs,
   );
   return proven('diverged', gone, ({ subject }, amount) => {
     return `it lacks ${counted(amount, 'unanswered message')} that it gave out, the first on ${subject}`;

@@ -3,7 +3,7 @@
  * explain a message only from the time at which they can have removed it. The limits of a mirror's
  * origin explain it only if they can have removed it before the mirror came to it.
  */
-import { countsBy, getOrInsert, maxOf, sumOf } from '../base/collections.js';
+import { countsBy, getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Published } from './ledger.js';
 import { removalsOf, type Entry, type LimitPeriod, type Removal, type Stay } from './limits.js';
 import { goneAt, passedAt, seenHeld, windowOf } from './sightings.js';
@@ -45,6 +45,15 @@ export interface Fates {
   /** Further lost messages, of which the server's reports show only the number and the range. */
   readonly shortfall: (Pick<Sighting, 'first' | 'last'> & { readonly count: number }) | null;
 }
+
+/** Messages that a copy lacked for a time, by its own reports. */
+export interface Gap {
+  readonly count: number;
+  readonly forMs: number;
+}
+
+/** A store that is being rebuilt may lack messages for a shorter time, or in fewer reports. */
+const GAP_MIN = { forMs: 3_000, reports: 4 };
 
 /** A follower that catches up may have the removals of a leader whose progress no poll has shown yet. */
 const SEEN_WITHIN_MS = 2_000;
@@ -128,12 +137,39 @@ export class Losses {
     return { fates, shortfall: this.#shortfall(own, fates) };
   }
 
+  /** The largest gap of a server's copy, even if that was filled again or has left the stream's group. */
+  gapOf(server: string): Gap | null {
+    const own = this.#watched.sightings.get(server) ?? [];
+    const counts = own.map((seen) => this.#lacking(seen));
+    let [gap, from]: [Gap | null, number] = [null, 0];
+    for (const [at, { atMs }] of own.entries()) {
+      if (counts[at] === 0) from = at + 1;
+      if (at + 1 - from < GAP_MIN.reports) continue;
+      const forMs = atMs - own[from]!.atMs;
+      const count = minOf(counts.slice(at + 1 - GAP_MIN.reports, at + 1));
+      if (forMs >= GAP_MIN.forMs && count >= (gap?.count ?? 0)) gap = { count, forMs };
+    }
+    return gap;
+  }
+
+  /** How many messages a report lacks, within its range and just below it. */
+  #lacking(seen: Sighting): number {
+    const { messages, last, atMs } = seen;
+    const { from, to } = windowOf(this.#seqs, messages === 0 ? { first: last + 1, last } : seen);
+    const isKept = (at: number): boolean =>
+      this.removedMs(this.#seqs[at]!) > atMs && this.#isOvertaken[at] !== true;
+    let start = from;
+    while (start > 0 && isKept(start - 1)) start--;
+    const window = { from: start, to };
+    return messages >= to - start ? 0 : Math.max(0, this.#required(window, atMs) - messages);
+  }
+
   #shortfall(own: readonly Sighting[], fates: Fates['fates']): Fates['shortfall'] {
     const sizeOf = counterOf(fates);
     const lost = sizeOf(['lost'], { from: 0, to: fates.length });
     const holes = own.map((seen) => {
       const window = windowOf(this.#seqs, seen);
-      // A hole that was filled again is no loss.
+      // A hole that was filled again is a gap at most.
       const gone = sizeOf(['lost', 'removed'], window);
       return gone === 0 ? 0 : Math.min(gone, this.#required(window, seen.atMs) - seen.messages);
     });

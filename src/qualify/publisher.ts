@@ -68,8 +68,8 @@ export interface Sent {
   readonly failure: string | null;
   /** It was refused because it expected another revision. */
   readonly isConflict: boolean;
-  /** The sequence of the message whose id it repeats; 0: it repeats none. */
-  readonly duplicateOf: number;
+  /** The sequence of the message whose id it repeats; 0: the answer names none; null: it is no duplicate. */
+  readonly duplicateOf: number | null;
 }
 
 export class Publisher {
@@ -235,7 +235,7 @@ export class Publisher {
   async send(subject: string, headers: Headers): Promise<Sent> {
     const message = this.#withHeaders(subject, headers);
     const text = this.#textOf(message);
-    const sent = { message, failure: null, isConflict: false, duplicateOf: 0 };
+    const sent = { message, failure: null, isConflict: false, duplicateOf: null };
     try {
       const { seq, isDuplicate } = await publishOnce(
         this.#admin.connection,
@@ -249,7 +249,7 @@ export class Publisher {
       if (isDuplicate && seq === 0) {
         // A server may answer so while an earlier message with that id is not stored yet.
         if (!this.#repeatsId(message)) this.#refuse(message, DUPLICATE, true);
-        return { ...sent, failure: 'a duplicate without a sequence' };
+        return { ...sent, duplicateOf: 0, failure: 'a duplicate without a sequence' };
       }
       if (isDuplicate) {
         this.#refuse(message, DUPLICATE);

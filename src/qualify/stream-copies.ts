@@ -12,6 +12,7 @@ import type { Entrances } from './entrances.js';
 import { excessIn, oversized } from './excess.js';
 import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
+import { unfoundSubjects } from './lookups.js';
 import type { Copy } from './losses.js';
 import { unevenMarkers } from './markers.js';
 import { miscount, misnumbered, misweighed, type ReportedCopy } from './misreports.js';
@@ -74,6 +75,10 @@ export class StreamCopies {
   async read(origin: Check | null, mayLag = false): Promise<Reading> {
     const readMs = Date.now();
     const { copies, failures } = await this.#copies(mayLag);
+    const unfound = await this.#unfound(copies).catch((error: unknown) => {
+      failures.push(`its subjects could not be read: ${toErrorData(error).message}`);
+      return [];
+    });
     const check: Check = () =>
       hasSources(this.#stream.config)
         ? this.#checkSources(copies)
@@ -86,6 +91,7 @@ export class StreamCopies {
       ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers)),
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
       ...unevenMarkers(this.#stream, copies),
+      ...unfound,
     ];
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
     const flaws = [
@@ -119,6 +125,12 @@ export class StreamCopies {
       }
     }
     return { copies, failures };
+  }
+
+  /** Errors: timeout, originRefused. */
+  async #unfound([copy]: readonly Copy[]): Promise<Obstacle[]> {
+    if (copy === undefined || this.#recovery.replicas.servers === null) return [];
+    return await unfoundSubjects(this.#options.admin, this.#stream, copy.held);
   }
 
   /** What the followers of a queue report. */
@@ -160,9 +172,9 @@ export class StreamCopies {
     const periods = stream.periods(Date.now());
     const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
     // Where nothing removes messages, the last look needs no sequences for this.
-    const hasToStay = ({ sentMs }: Published): boolean =>
-      stream.origin === null && stream.canRemove && !stream.mayForget(sentMs, Date.now());
-    return { published: ledger.messages, subjectOf, passedUntilMs, overMs, hasToStay, ...history };
+    const reportsReplaced = stream.origin === null && stream.canRemove;
+    const published = ledger.messages;
+    return { published, subjectOf, passedUntilMs, overMs, reportsReplaced, ...history };
   }
 
   #checkSources(copies: readonly Copy[]): Checked {

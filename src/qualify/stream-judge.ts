@@ -32,7 +32,7 @@ import {
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
-import { LIFTED, SKIPPABLE } from './untested.js';
+import { DEPARTED, LIFTED, SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 const SHORT_AGE_MS = 60_000;
@@ -211,6 +211,7 @@ export class StreamJudge {
     const works = this.#isOpen && this.#recovery.replicas.servers !== null;
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push('finished scaling');
+    if (this.stream.watch.hasFormerReplica) this.stream.untested.push(DEPARTED);
     // No further reading follows, and one symptom must not hide another.
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));

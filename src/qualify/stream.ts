@@ -101,7 +101,6 @@ export class TestedStream {
   readonly revisions: Revisions;
   readonly watch: StreamWatch;
   readonly alterations: Alterations;
-  readonly mayForget: Context['mayForget'];
   /** Of each message that was read, with its headers. */
   readonly sizes = new Map<Published, number>();
   readonly fillBlocks: number;
@@ -134,7 +133,7 @@ export class TestedStream {
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
     this.alterations = new Alterations(!hasSources(config), shared.disturbances);
     this.#admin = admin;
-    this.mayForget = (fromMs, untilMs) =>
+    const mayForget: Context['mayForget'] = (fromMs, untilMs) =>
       shared.disturbances
         .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
         .some(({ server }) => this.watch.sightings.has(server));
@@ -153,7 +152,7 @@ export class TestedStream {
       identify: this.identify,
       subjectOf: this.subjectOf,
       consumers: () => this.consumers,
-      mayForget: this.mayForget,
+      mayForget,
       mayLackMessages: () => this.mayLackMessages,
     });
     this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));
@@ -307,7 +306,8 @@ export class TestedStream {
     const [message] = this.#inputs.flatMap(({ ledger }) => ledger.identify(payload) ?? []);
     if (message === undefined) {
       const isMarker = headers.some(([name]) => name === MARKER_HEADER) && payload.length === 0;
-      if (!isMarker || !this.hasMarkers) return null;
+      const isTaken = !hasSources(this.config) && this.ledger.acknowledged.has(seq);
+      if (!isMarker || !this.hasMarkers || isTaken) return null;
       const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
       const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
       // A crash may give its sequence to another.

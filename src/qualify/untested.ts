@@ -49,6 +49,7 @@ const REPEATED = 'redeliveries';
 const CONSUMER_KEY = "the consumers' ";
 export const SEVERAL_BLOCKS = 'several storage blocks';
 export const LIFTED = 'the later checks within the limits';
+export const DEPARTED = 'the content of former replicas';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([

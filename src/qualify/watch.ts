@@ -47,6 +47,11 @@ export class StreamWatch implements Watched {
     this.#options = options;
   }
 
+  /** Whether a server was seen to leave the stream's group. */
+  get hasFormerReplica(): boolean {
+    return [...this.sightings.values()].flat().some(({ left }) => left !== undefined);
+  }
+
   /** Call it after each poll of the monitor. */
   observe(monitor: ClusterMonitor): void {
     const atMs = Date.now();

@@ -140,7 +140,7 @@ class CompareAndSet implements Client {
     const own = ownSubject(this.#context.configs()[0]!, name)!;
     const revision = this.#revisions.get(own)!;
     const writes = [
-      ...[...new Set([0, revision - 1, REVISION_UNUSED])].map((each) => [own, each] as const),
+      ...[...new Set([0, revision - 1])].map((each) => [own, each] as const),
       [this.#absentKey, revision] as const,
     ];
     for (const [key, expected] of writes) {
@@ -168,7 +168,11 @@ class CompareAndSet implements Client {
       this.#outdated.add(message);
       if (failure !== null && !isRefused) return failure;
     }
-    return (await this.#send(key, this.#revisions.get(key)!)).failure;
+    // A new leader may be wrong about a key only until its first write.
+    const triesWrong = disturbances.areOn ? prng.chance('wrong', 1, 2) : this.#unproved.has(name);
+    const writes = [...(triesWrong ? [REVISION_UNUSED] : []), this.#revisions.get(key)!];
+    const sent = await Promise.all(writes.map((expected) => this.#send(key, expected)));
+    return sent.at(-1)!.failure;
   }
 
   async #send(

@@ -220,7 +220,7 @@ export class TestedConsumer implements Client, Changeable {
 
   /** A copy may never have got a message, so only the messages of publishers count. */
   #passedOver({ held, removedMs, found }: Seen): Obstacle[] {
-    const { configs, ledger, mayForget } = this.#context;
+    const { configs, ledger } = this.#context;
     if (originsOf(configs()[0]!).length > 0) return [];
     const seqOf = (message: Published): number | null => message.seq ?? found.get(message) ?? null;
     const missed = ledger.messages.filter((message) => {
@@ -230,9 +230,7 @@ export class TestedConsumer implements Client, Changeable {
         this.#isOwed(message) &&
         !held.has(seq) &&
         removedMs(seq) < Infinity &&
-        this.#passes.dueMs(seq, this.#deliveries.deliveredMs(message)) < removedMs(seq) &&
-        // A crash can take back a message that was never acknowledged.
-        (message.seq !== null || !mayForget(message.sentMs, Date.now()))
+        this.#passes.dueMs(seq, this.#deliveries.deliveredMs(message)) < removedMs(seq)
       );
     });
     if (this.#mayBeUsedUp(missed)) return [];

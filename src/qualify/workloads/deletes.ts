@@ -14,7 +14,7 @@ import { proven, type Obstacle } from '../symptoms.js';
 import { asQueue, revivedIn } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
-/** Deletes aim at the latest messages, which consumers and mirrors may not have got yet. */
+/** Most deletes aim at the latest messages, which consumers and mirrors may not have got yet. */
 const LATEST = 20;
 /** A purge below sequence 1 removes everything, also what comes later. */
 const PURGE_SEQ_MIN = 2;
@@ -146,7 +146,7 @@ class Deletes implements Client {
     if (known.length === 0) return NOTHING_TO_REMOVE;
     const allows = (key: string): boolean => configs().every((config) => config[key] !== true);
     const purges = !allows('deny_delete') || (allows('deny_purge') && prng.chance('purge', 1, 4));
-    const target = prng.pick('message', known.slice(-LATEST));
+    const target = prng.pick('message', prng.chance('old', 1, 4) ? known : known.slice(-LATEST));
     try {
       if (!disturbances.areOn) return await this.#removeEach(known, allows);
       if (!purges) await this.#delete(target, prng.chance('erase', 1, 3));

@@ -2,7 +2,7 @@
  * Creates, updates and deletes consumers of the stream, and empty streams beside it. It also
  * updates the consumers that are being read. What the
  * servers confirm holds on every replica. A request that failed may have happened or not, even
- * later, so its stream or consumer is left alone from then on.
+ * later, but alike on every replica. So its stream or consumer is left alone from then on.
  */
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
@@ -181,6 +181,8 @@ function obstaclesOf(
       ? [{ symptom: 'revived', amount, text: `${title} was deleted, and is on ${where}` }]
       : [{ symptom: 'outdated', amount, text: `${title} lacks confirmed settings on ${where}` }];
   }
+  if (new Set(Array.from(copies.values(), (config) => config['description'])).size > 1)
+    return [{ symptom: 'outdated', text: `the replicas of ${title} have different settings` }];
   if (states.includes(null) || copies.size >= replicas) return [];
   if (copies.size === 0)
     return [{ symptom: 'vanished', text: `${title} was created, and no server has it` }];

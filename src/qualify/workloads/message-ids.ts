@@ -1,9 +1,9 @@
 /**
  * Publishes with `Nats-Msg-Id`, and repeats an id until it is acknowledged, and sometimes later.
  * An id is stored once within the duplicate window, and an answer "duplicate" names its sequence.
- * Each attempt has its own payload, so that the stream shows which one it has stored.
+ * Each attempt has its own payload and a drawn subject, so that the stream shows which one it has stored.
  */
-import { maxOf, minOf } from '../../base/collections.js';
+import { maxOf, minOf, spread } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.js';
@@ -18,6 +18,8 @@ const WINDOW_MIN_MS = 20_000;
 const WINDOW_MARGIN_MS = 2_000;
 /** The latest ids are repeated, so that some repetitions reach another leader than the original. */
 const REPEATED_IDS = 40;
+/** After the faults, this many ids from the whole window are repeated. */
+const PROBED_IDS = 100;
 
 export const messageIds: Workload = {
   topic: 'message ids',
@@ -31,10 +33,11 @@ export const messageIds: Workload = {
 
 interface Id {
   readonly name: string;
-  readonly subject: string;
   readonly attempts: Published[];
   /** The sequences that answers "duplicate" have named. */
   readonly named: Set<number>;
+  /** The first attempt whose answer "duplicate" named none. */
+  unnamed?: Published;
 }
 
 class MessageIds implements Client {
@@ -44,7 +47,11 @@ class MessageIds implements Client {
   readonly #ids: Id[] = [];
   /** The sequences that answers "duplicate" have named long after the window. */
   readonly #outlived: number[] = [];
+  /** The acknowledged sequences that a later answer "duplicate" did not name. */
+  readonly #unnamed = new Set<number>();
   #unanswered: Id | null = null;
+  /** The ids that have not been repeated since the faults. */
+  #unproved: Set<Id> | undefined;
 
   constructor(context: Context) {
     this.#context = context;
@@ -80,44 +87,94 @@ class MessageIds implements Client {
         const example = `the first as ${grouped(seq)}`;
         return `it lacks ${counted(amount, 'message')} that it called a duplicate, ${example}`;
       }),
+      ...proven(
+        'lost',
+        this.#ids.flatMap((id) => this.#storedLate(id, seen)),
+        (seq, amount) => {
+          const example = `the first came later, as ${grouped(seq)}`;
+          return `it called ${counted(amount, 'message id')} a duplicate before it had stored it: ${example}`;
+        },
+      ),
+      ...proven('misreported', [...this.#unnamed], (seq, amount) => {
+        const what = `${counted(amount, 'stored message')} a duplicate without its sequence`;
+        return `it called ${what}, the first is ${grouped(seq)}`;
+      }),
     ];
   }
 
   async #step(): Promise<string | null> {
     if (this.#context.disturbances.areOn) return await this.#send(this.#unanswered ?? this.#next());
     // After the faults, an open id, old ones, a new one and its repetition have to succeed.
+    const unproved = (this.#unproved ??= new Set(spread(this.#known(), PROBED_IDS)));
+    const old = new Set([...unproved, ...this.#known().slice(0, 1), ...this.#forgotten()]);
     const fresh = this.#add();
-    for (const id of [this.#unanswered ?? [], this.#aroundWindow(), fresh, fresh].flat()) {
+    for (const id of [this.#unanswered ?? [], [...old], fresh, fresh].flat()) {
       const failure = await this.#send(id);
       if (failure !== null) return failure;
+      unproved.delete(id);
     }
     return null;
   }
 
-  /** The oldest stored id that it has to know, and the latest that it should have forgotten. */
-  #aroundWindow(): Id[] {
+  /** The stored ids that it has to know. */
+  #known(): Id[] {
     const dueMs = Date.now() + WINDOW_MARGIN_MS;
-    const storedMs = ({ attempts }: Id): number | undefined =>
-      attempts.find(({ seq }) => seq !== null)?.acknowledgedMs;
-    return [
-      this.#ids.find((id) => this.#knownUntilMs(storedMs(id) ?? 0) >= dueMs),
-      this.#ids.findLast((id) => (storedMs(id) ?? Infinity) + this.#lifeMs < Date.now()),
-    ].filter((id) => id !== undefined);
+    return this.#ids.filter((id) => this.#knownUntilMs(storedMsOf(id) ?? 0) >= dueMs);
+  }
+
+  /** The latest id that it should have forgotten, if there is one. */
+  #forgotten(): Id[] {
+    const dueMs = Date.now() - this.#lifeMs;
+    return this.#ids.filter((id) => (storedMsOf(id) ?? Infinity) < dueMs).slice(-1);
   }
 
   async #send(id: Id): Promise<string | null> {
-    const sent = await this.#context.publisher.send(id.subject, { 'Nats-Msg-Id': id.name });
-    id.attempts.push(sent.message);
-    if (sent.duplicateOf > 0) id.named.add(sent.duplicateOf);
-    const { acknowledgedMs = Infinity } =
-      id.attempts.find(({ seq }) => seq === sent.duplicateOf) ?? {};
-    const sinceMs = sent.message.sentMs - this.#lifeMs;
+    const { publisher } = this.#context;
+    const { message, duplicateOf, failure } = await publisher.send(publisher.nextSubject(), {
+      'Nats-Msg-Id': id.name,
+    });
+    id.attempts.push(message);
+    if (duplicateOf === 0) this.#noteUnnamed(id, message);
+    else if (duplicateOf !== null) this.#noteNamed(id, message, duplicateOf);
+    this.#unanswered = failure === null ? null : id;
+    if (failure === null) this.confirmed++;
+    return failure;
+  }
+
+  #noteNamed({ attempts, named }: Id, { sentMs }: Published, seq: number): void {
+    named.add(seq);
+    const { acknowledgedMs = Infinity } = attempts.find((each) => each.seq === seq) ?? {};
+    const sinceMs = sentMs - this.#lifeMs;
     // A server that starts or catches up keeps old ids for another window. Upstream: stream.go, storeMsgIdLocked.
     if (acknowledgedMs < sinceMs && !this.#context.disturbances.isUpset(sinceMs, Date.now()))
-      this.#outlived.push(sent.duplicateOf);
-    this.#unanswered = sent.failure === null ? null : id;
-    if (sent.failure === null) this.confirmed++;
-    return sent.failure;
+      this.#outlived.push(seq);
+  }
+
+  /** A server may answer so only while the message before it is being stored. */
+  #noteUnnamed(id: Id, message: Published): void {
+    const seq =
+      id.attempts.slice(0, -1).findLast(({ isRejected }) => isRejected !== true)?.seq ?? null;
+    if (seq !== null) this.#unnamed.add(seq);
+    else id.unnamed ??= message;
+  }
+
+  /** The sequence of an id that was new to the stream after a client had been told that it has it. */
+  #storedLate({ attempts, unnamed }: Id, { seqOf }: Seen): number[] {
+    const first = attempts.find((each) => seqOf(each) !== null);
+    if (unnamed === undefined || first === undefined || first.id <= unnamed.id) return [];
+    // An earlier attempt can have been stored and removed unseen, and its id forgotten.
+    return this.#context.mayLackMessages() && !this.#hasToKnow(attempts[0]!, first)
+      ? []
+      : [seqOf(first)!];
+  }
+
+  /** Whether it has to know the id of a removed message when another arrives. */
+  #hasToKnow({ sentMs }: Published, later: Published): boolean {
+    const { disturbances } = this.#context;
+    const arrivedMs = later.acknowledgedMs ?? disturbances.passedUntilMs(later.sentMs);
+    const mayForget =
+      sentMs <= disturbances.overMs && disturbances.mayHaveRecovered(sentMs, arrivedMs);
+    return !mayForget && arrivedMs < this.#knownUntilMs(sentMs);
   }
 
   #next(): Id {
@@ -127,8 +184,8 @@ class MessageIds implements Client {
   }
 
   #add(): Id {
-    const [ids, subject] = [this.#ids, this.#context.publisher.nextSubject()];
-    ids.push({ name: `id-${ids.length}`, subject, attempts: [], named: new Set() });
+    const ids = this.#ids;
+    ids.push({ name: `id-${ids.length}`, attempts: [], named: new Set() });
     return ids.at(-1)!;
   }
 
@@ -141,16 +198,14 @@ class MessageIds implements Client {
     return stored.slice(1).flatMap((second, at): [number, number][] => {
       const first = stored[at]!;
       const arrivedMs = second.acknowledgedMs ?? disturbances.passedUntilMs(second.sentMs);
-      const mayForget =
-        first.sentMs <= disturbances.overMs &&
-        disturbances.mayHaveRecovered(first.sentMs, arrivedMs);
-      const forgottenMs = Math.min(
-        this.#knownUntilMs(first.sentMs),
-        mayForget ? removedMs(first.seq) : Infinity,
-      );
-      return arrivedMs < forgottenMs ? [[first.seq, second.seq]] : [];
+      const isHeld = arrivedMs < Math.min(this.#knownUntilMs(first.sentMs), removedMs(first.seq));
+      return isHeld || this.#hasToKnow(first, second) ? [[first.seq, second.seq]] : [];
     });
   }
+}
+
+function storedMsOf({ attempts }: Id): number | undefined {
+  return attempts.find(({ seq }) => seq !== null)?.acknowledgedMs;
 }
 
 function windowMsOf({ duplicate_window: window, max_age: age }: Json): number {

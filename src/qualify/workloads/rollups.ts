@@ -29,6 +29,8 @@ class Rollups implements Client {
   readonly #rollups = new Map<string, Published[]>();
   /** A later rollup would hide what a refused one has removed, so the subject changes. */
   #refused = 0;
+  /** Whether one subject has got a message at the start, and its rollup after the faults. */
+  #old: 'empty' | 'waiting' | 'done' = 'empty';
 
   constructor(context: Context) {
     this.#context = context;
@@ -63,9 +65,14 @@ class Rollups implements Client {
   }
 
   async #step(): Promise<string | null> {
-    const { publisher, configs } = this.#context;
+    const { publisher, configs, disturbances } = this.#context;
+    const old = ownSubject(configs()[0]!, 'rollup')!;
+    if (this.#old === 'empty' && (await publisher.send(old, {})).failure === null)
+      this.#old = 'waiting';
+    const isOld = this.#old === 'waiting' && !disturbances.areOn;
+    if (isOld) this.#old = 'done';
     const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT) + this.#refused;
-    const subject = ownSubject(configs()[0]!, `rollup${nth}`)!;
+    const subject = isOld ? old : ownSubject(configs()[0]!, `rollup${nth}`)!;
     for (let left = PLAIN_MESSAGES; left > 0; left--) {
       const { failure } = await publisher.send(subject, {});
       if (failure !== null) return failure;

@@ -340,13 +340,14 @@ it.each([
   const setting = { disturbances, workloads: ['compareAndSet' as const] };
   const { stream, admin } = await afterFaults({ subjects: ['s.*'] }, {}, setting);
   const { ledger, publisher } = stream;
-  vi.spyOn(publisher, 'send').mockImplementation((subject) => {
+  vi.spyOn(publisher, 'send').mockImplementation((subject, headers) => {
     const message = ledger.add(subject, 16, Date.now());
-    ledger.acknowledge(message, 10 * (message.id + 1));
-    return Promise.resolve({ message, failure: null, isConflict: false, duplicateOf: 0 });
+    const isConflict = Number(Object.values(headers)[0]) > 10 * message.id;
+    if (!isConflict) ledger.acknowledge(message, 10 * (message.id + 1));
+    return Promise.resolve({ message, failure: null, isConflict, duplicateOf: null });
   });
   admin.lastMessage = (_, key) => {
-    const last = ledger.messages.findLast(({ subject }) => subject === key);
+    const last = ledger.messages.findLast(({ subject, seq }) => subject === key && seq !== null);
     const stored = { timestamp: 0n, subject: Buffer.from(key), headers: Buffer.alloc(0) };
     return Promise.resolve(
       last ? { ...stored, seq: last.seq!, payload: ledger.payloadOf(last) } : null,
@@ -373,7 +374,7 @@ it('an id is repeated within a window that an update has raised', async () => {
   const send = vi.spyOn(publisher, 'send').mockImplementation((subject) => {
     const message = ledger.add(subject, 16, Date.now());
     ledger.acknowledge(message, message.id + 1);
-    return Promise.resolve({ message, failure: null, isConflict: false, duplicateOf: 0 });
+    return Promise.resolve({ message, failure: null, isConflict: false, duplicateOf: null });
   });
   const startMs = Date.now();
   using now = vi.spyOn(Date, 'now');
@@ -676,6 +677,14 @@ it.each([
   const read: ReadCopy = (server) => Promise.resolve(server === keeper ? held : new Map());
   const [found] = await recovery.replicas.cleanUp({ held, copies } as unknown as Seen, read);
   expect(found?.symptom).toBe(symptom);
+});
+
+it('a delete marker is a wrong message under an acknowledged sequence', async () => {
+  const { stream } = await afterFaults({ subject_delete_marker_ttl: 5e9 });
+  stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
+  const headers = [[MARKER_HEADER, 'MaxAge']] as const;
+  const marker = { timestamp: 0n, subject: 'S', payload: Buffer.alloc(0), headers };
+  expect([1, 2].map((seq) => stream.identify({ ...marker, seq }))).toEqual([null, undefined]);
 });
 
 it.concurrent.each([

@@ -105,10 +105,10 @@ describe('a stream without limits', () => {
   it.each([
     [true, ['diverged']],
     [false, []],
-  ])('gives the sequence of a message that was read away, without a crash: %s', (is, symptoms) => {
+  ])('gives the sequence of a message that was read away; reported: %s', (is, symptoms) => {
     const unanswered = { ...second, id: 4, seq: null };
     const watched = { ...seen(), strays: new Map([[2, unanswered]]) };
-    const checked = check([...published, unanswered], [whole], { watched, hasToStay: () => is });
+    const checked = check([...published, unanswered], [whole], { watched, reportsReplaced: is });
     expect(symptomsOf(checked)).toEqual(symptoms);
   });
 
@@ -402,6 +402,31 @@ it("an origin's limit does not explain what another replica of the mirror holds"
   expect(textsOf(check(published, copies, { origin }))).toEqual([
     'n2 lacks 1 acknowledged message: 1',
   ]);
+});
+
+describe('a later repair hides nothing', () => {
+  const published = publish(30);
+  const end = [holding(published, span(1, 30))];
+  const reports = (seconds: number[], first: number, messages: number): Watched =>
+    seen(...seconds.map((at): Parameters<typeof seen>[0] => [at, first, 10, messages]));
+  const lasting = [11, 12, 13, 14];
+
+  it.each<[string, Watched, string[]]>([
+    ['a hole', reports(lasting, 1, 8), ['n1 lacked 2 messages for 3 s']],
+    ['its oldest messages', reports(lasting, 4, 7), ['n1 lacked 3 messages for 3 s']],
+    ['all', reports(lasting, 11, 0), ['n1 lacked 10 messages for 3 s']],
+    ['none', reports(lasting, 1, 10), []],
+    ['a hole, for a moment', reports([11, 11.5, 12, 12.5], 1, 8), []],
+    ['a hole, in two reports', reports([11, 20], 1, 8), []],
+  ])('a replica lacks %s', (_, watched, texts) => {
+    expect(textsOf(check(published, end, { watched }))).toEqual(texts);
+  });
+
+  it('nor does the end of a replica', () => {
+    const sightings = new Map([['n3', reports(lasting, 1, 9).sightings.get('n1')!]]);
+    const checked = check(published, end, { watched: { ...seen(), sightings } });
+    expect(textsOf(checked)).toEqual(['n3 lacked 1 message for 3 s']);
+  });
 });
 
 describe('a limit that acts later hides nothing', () => {

@@ -63,16 +63,15 @@ it.each([
   ['was never read', { wasRead: false }, 0],
   ['is held', { isHeld: true }, 0],
   ['may have come after the reading', { sentMs: 9_000 }, 0],
-  ['met a crash of its only replica', { forgets: true }, 0],
   ['met a limit', { mayLackMessages: true }, 0],
 ])('an unanswered message that %s', (_, given, length) => {
-  const usual = { wasRead: true, isHeld: false, sentMs: 0, forgets: false, mayLackMessages: false };
-  const { wasRead, isHeld, sentMs, forgets, mayLackMessages } = { ...usual, ...given };
+  const usual = { wasRead: true, isHeld: false, sentMs: 0, mayLackMessages: false };
+  const { wasRead, isHeld, sentMs, mayLackMessages } = { ...usual, ...given };
   const ledger = new Ledger(0);
   const message = Object.assign(ledger.add('a', 16, sentMs), { wasRead });
   const held = new Map([[2, ledger.add('a', 16, 10_000)]]);
   if (isHeld) held.set(1, message);
-  const stream = { origin: null, ledger, mayLackMessages, mayForget: () => forgets };
+  const stream = { origin: null, ledger, mayLackMessages };
   const faults = { passedUntilMs: (ms: number) => ms + 2_000 };
   expect(goneAfterReading(stream, [{ ...COPY, held }], faults)).toHaveLength(length);
 });

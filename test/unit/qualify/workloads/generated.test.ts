@@ -239,6 +239,12 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['swallows what has no id', 'lost', { workloads: ['rollups'] }],
   ['keeps the id of a refusal', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
   ['swallows a new id', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
+  ['keeps the id of a lost message', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
+  ['names no sequence', 'misreported', { workloads: ['messageIds'], pauseMs: 1 }],
+  ['knows ids by subject', 'duplicated', { workloads: ['messageIds'] }],
+  ['forgets an old id', 'duplicated', { workloads: ['messageIds'] }],
+  ['ignores the first revision of a key', 'overwritten', { workloads: ['compareAndSet'] }],
+  ['rolls up only new messages', 'revived', { workloads: ['rollups'] }],
   ['forgets its oldest id', 'duplicated', { workloads: ['messageIds'] }],
   [
     'keeps ids for ever',

@@ -43,7 +43,7 @@ export class Model {
   readonly #config: Json;
   readonly #bug: string | null;
   readonly #prng: Prng;
-  readonly #ids = new Map<string, { readonly seq: number; readonly atMs: number }>();
+  readonly #ids = new Map<string, Pick<Stored, 'seq' | 'subject'> & { readonly atMs: number }>();
   readonly #batches = new Map<string, Message[]>();
   /** By name. */
   readonly #streams = new Map<string, Json>();
@@ -53,6 +53,8 @@ export class Model {
   /** The deliveries, by the same key. */
   readonly #counts = new Map<string, number>();
   readonly #unanswered = new Set<number>();
+  /** The subjects that got a request since the faults. */
+  readonly #written = new Set<string>();
   #last = 0;
   #deliveries = 0;
 
@@ -95,6 +97,7 @@ export class Model {
 
   /** The faults have changed every consumer. */
   endFaults(): void {
+    this.#written.clear();
     for (const [name, config] of this.#has('changes consumers') ? this.#consumers : [])
       this.#consumers.set(name, { ...config, ...('ack_wait' in config && { ack_wait: 9 }) });
   }
@@ -207,6 +210,13 @@ export class Model {
     const header = (name: string): string => message.headers?.get(`Nats-${name}`) ?? '';
     if (header('Batch-Id') !== '') return this.#stage(message, header);
     const [id, expected] = [header('Msg-Id'), header('Expected-Last-Subject-Sequence')];
+    if (this.#knows(id) && this.#has('names no sequence')) return { seq: 0, duplicate: true };
+    if (id === 'id-2' && this.#refusals < 2 && this.#has('keeps the id of a lost message'))
+      return this.#refusals++ === 0
+        ? { error: { code: 503, err_code: 10_008 } }
+        : { seq: 0, duplicate: true };
+    const isElsewhere = this.#knows(id) && this.#ids.get(id)!.subject !== message.subject;
+    if (isElsewhere && this.#has('knows ids by subject')) this.#ids.delete(id);
     if (this.#knows(id)) return { seq: this.#ids.get(id)!.seq, duplicate: true };
     if (id === '' && message.headers && this.#last > 5 && this.#has('swallows what has no id'))
       return { seq: this.#last, duplicate: true };
@@ -224,7 +234,11 @@ export class Model {
     if (header('TTL') === '1s' && this.#has('refuses a short TTL')) return REFUSED;
     const earlier = this.#on(message.subject);
     const isStale = expected !== '' && Number(expected) !== (earlier.at(-1)?.seq ?? 0);
-    const isLax = (): boolean => !this.isLossy && this.#has('ignores revisions after the faults');
+    const isFirst = !this.isLossy && !this.#written.has(message.subject);
+    if (!this.isLossy) this.#written.add(message.subject);
+    const isLax = (): boolean =>
+      (!this.isLossy && this.#has('ignores revisions after the faults')) ||
+      (isFirst && earlier.length > 0 && this.#has('ignores the first revision of a key'));
     const isInvented = (): boolean =>
       earlier.length === 0
         ? this.#has('takes any revision of a missing key') ||
@@ -241,13 +255,15 @@ export class Model {
       !(earlier.length === 2 && this.#has('ignores the first rollup of a subject')) &&
       !(this.#last < 40 && this.#has('ignores early rollups'))
     )
-      for (const { seq } of earlier) this.messages.delete(seq);
+      for (const { seq } of earlier)
+        if (seq > this.#last - 50 || !this.#has('rolls up only new messages'))
+          this.messages.delete(seq);
     if (header('Rollup') !== '' && this.isLossy && this.#has('refuses a rollup that has purged'))
       return { error: { code: 400, err_code: 10_111 } };
     const ttlMs = 1_000 * Number.parseInt(header('TTL')) || Infinity;
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : ttlMs);
-    if (id !== '') this.#ids.set(id, { seq, atMs: Date.now() });
+    if (id !== '') this.#ids.set(id, { seq, subject: message.subject, atMs: Date.now() });
     if (id !== '' && this.isLossy && this.#has('has two leaders'))
       return { error: { code: 409, err_code: API_ERROR.messageIdInFlight } };
     if (id !== '' && this.#has('calls a stored message a duplicate'))
@@ -267,6 +283,7 @@ export class Model {
     const known = this.#ids.get(id);
     if (known === undefined || this.#has('forgets ids')) return false;
     if (!this.isLossy && id === 'id-0' && this.#has('forgets its oldest id')) return false;
+    if (!this.isLossy && id === 'id-3' && this.#has('forgets an old id')) return false;
     const windowMs = numberOf(this.#config['duplicate_window']) / 1e6 || 120_000;
     return Date.now() < known.atMs + windowMs || this.#has('keeps ids for ever');
   }
