@@ -28,6 +28,8 @@ export class Connection implements Tap {
   readonly subscriptions = new Map<string, string>();
   /** The same for those that the server is to end after a number of messages. */
   readonly #ending = new Map<string, string>();
+  /** Whether its server has announced lame-duck mode. */
+  hasNotice = false;
   readonly #observer: ConnectionObserver;
   readonly #user: User | null;
   readonly #sent = new FrameReader();
@@ -126,6 +128,7 @@ export class Connection implements Tap {
     if (operation === 'SUB' && args.length === 3) this.#observer.onQueueGroup(first, args[1]!);
     if (operation === 'UNSUB') this.#unsubscribe(first, args.length > 1);
     if (operation === '-ERR' && /authorization/i.test(first)) this.#observer.onLoginRefused();
+    if (operation === 'INFO' && bytes.includes('"ldm":true')) this.hasNotice = true;
     if (operation !== 'CONNECT') return bytes;
     const line = bytes.toString();
     for (const secret of secretsIn(line)) this.#observer.onSecret(secret);

@@ -4,7 +4,7 @@ import { isObject } from '../../../base/json.js';
 import { parseCount, parsePositiveDuration } from '../../../base/units.js';
 import { checkKeys, nearest, refusal } from '../../../io/usage-errors.js';
 import { ARM_OPTIONS, TRIGGERS, type ArmOptions, type FaultPoint } from './fault-point.js';
-import { FAULTS, SERVICE_FAULTS } from './faults.js';
+import { FAULTS, leavesMessage, SERVICE_FAULTS } from './faults.js';
 
 const NAMES = ['service', 'stream', 'consumer', 'subject', 'dependency'] as const;
 
@@ -23,6 +23,7 @@ export function checkPoint(point: FaultPoint): void {
     'server',
     'response',
     'amidMessages',
+    'sameInstance',
   ]);
   const { fault, at, nth = 1, delay, hold = 1, exchange = 1, server } = point;
   checkChoice('arm: fault', fault, SERVICE_FAULTS);
@@ -32,12 +33,21 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
-  for (const key of ['alone', 'amidMessages'] as const) {
+  for (const key of ['alone', 'amidMessages', 'sameInstance'] as const) {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');
   }
-  if (point.amidMessages === true && (fault !== 'sigterm' || (point.hold ?? 0) === 0))
-    throw ruleError('arm', "amidMessages needs fault: 'sigterm' and a hold of 1 or more");
+  const meetsMessages = fault === 'sigterm' || fault === 'rollingRestart';
+  if (point.amidMessages === true && (!meetsMessages || (point.hold ?? 0) === 0))
+    throw ruleError(
+      'arm',
+      "amidMessages needs fault: 'sigterm' or 'rollingRestart', and a hold of 1 or more",
+    );
+  if (point.sameInstance === true && (!leavesMessage(fault) || point.alone !== true))
+    throw ruleError(
+      'arm',
+      'sameInstance needs a kill before the end of a handler, and alone: true',
+    );
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }
@@ -58,6 +68,7 @@ export function checkPoint(point: FaultPoint): void {
       'noLeader',
       'noQuorum',
       'electionEnds',
+      'longElection',
     ]);
     if (fault !== 'refusePublish')
       throw ruleError('arm', 'only refusePublish chooses a response: leave out response');

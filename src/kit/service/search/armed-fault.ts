@@ -12,6 +12,7 @@ import { leaveAlone, shareTheRest } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
 import { outageMsOf } from './effects/dependency.js';
+import { cameBack, haveComeAgain } from './effects/hand-over.js';
 import type { Shape } from './exchange-shapes.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutsideHandlers, isSlowToHeal, type SearchFault } from './faults.js';
@@ -277,7 +278,7 @@ export class ArmedFault {
   /** A fault on a frame takes effect before the first `await`, so before the frame is forwarded. */
   async #inject(hit: Hit): Promise<void> {
     const { service, step, exchange } = hit;
-    const { fault, alone = false } = this.#point;
+    const { fault, alone = false, sameInstance = false } = this.#point;
     const { recovery } = this;
     const lagMs = this.#lag?.lagMs ?? 0;
     this.#state = 'injecting';
@@ -291,7 +292,7 @@ export class ArmedFault {
         this.#fault.frame === null && exchange === null ? await this.#delay(service, step) : null;
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
-      const handOver = alone && this.#help.limitMs === 0 ? () => this.#handOver(on) : null;
+      const handOver = alone && this.#sharesTheRest ? () => this.#handOver(on) : null;
       const on: Injection = {
         ...this.#target,
         ...given,
@@ -307,13 +308,14 @@ export class ArmedFault {
       const { endedMs, proof } = await this.#fault
         .inject(on)
         .finally(() => (this.#span.toMs = Date.now()));
-      this.#proof = proof;
+      const left = { steps: sameInstance ? this.circumstances.inHand : [], endedMs };
+      this.#proof = () => cameBack(proof(), left, on);
       if (this.#help.needsRedeliveryFirst)
         await poll(
           FOR_THE_REDELIVERY,
           () => proof().notTested.length === 0 || on.parts.signal.aborted,
         );
-      if (alone) await this.#recoverAlone(on, endedMs);
+      if (alone) await this.#recoverAlone(on, endedMs, () => haveComeAgain(left, on));
       else this.#end(endedMs);
     } catch (error) {
       const { code, message } = toErrorData(error);
@@ -324,14 +326,19 @@ export class ArmedFault {
     }
   }
 
+  /** With `recoverWithin` nothing is redelivered before the instance has worked. */
+  get #sharesTheRest(): boolean {
+    return this.#help.limitMs === 0 && this.#point.sameInstance !== true;
+  }
+
   async #handOver(on: Injection): Promise<void> {
     if (siblingsOf(on.service, on.services).length === 0) return;
     this.#help.handOver();
     await shareTheRest(on, () => false);
   }
 
-  /** Requires work of the instance that was hit. */
-  async #recoverAlone(on: Injection, endedMs: number): Promise<void> {
+  /** Requires work of the instance that was hit. @param isDone  a further condition for the others to connect again */
+  async #recoverAlone(on: Injection, endedMs: number, isDone: () => boolean): Promise<void> {
     const { recovery } = this;
     const fromMs = Date.now();
     const { observer } = on.service.proxies;
@@ -342,12 +349,11 @@ export class ArmedFault {
       durables.every(
         (step) => !observer.reads(step.stream!, step.consumer!) || recovery.hasSeen(step),
       );
-    // With `recoverWithin` nothing is redelivered before it has worked.
-    if (this.#fault.hits === 'process' && this.#help.limitMs === 0) {
+    if (this.#fault.hits === 'process' && this.#sharesTheRest) {
       this.#beginRecovery(endedMs);
       if (await shareTheRest(on, isBack)) return;
     }
-    const workAlone = await leaveAlone(on, isBack);
+    const workAlone = await leaveAlone(on, () => isBack() && isDone());
     // The wait for its siblings is not its own.
     this.#end(recovery.workedMs === null ? endedMs + Date.now() - fromMs : endedMs);
     this.#state = 'alone';

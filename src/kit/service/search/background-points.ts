@@ -2,6 +2,7 @@
 import type { Exchange } from '../outside/exchanges.js';
 import { fits, indexesOf, type Shape } from './exchange-shapes.js';
 import type { Goal, Point } from './goal.js';
+import { groupBy } from './sites.js';
 
 /** How many exchanges of a long test are looked at. */
 const SAMPLE = 5_000;
@@ -31,12 +32,17 @@ export function backgroundGoals(
   paced: Paced,
   where: Where,
 ): Goal[] {
-  const own = sampleOf(exchanges);
-  const sized = bySize(own, paced);
-  const struck = [...paced.struck, ...sized.map(({ at }) => own[at]!)];
-  return [...sized, ...byWording(own, struck)]
-    .flatMap((choice) => [choice, ...withOtherResponse(own, choice)])
-    .map((choice) => ({ ...goalOf(choice, where), ...wordedOf(own, choice) }));
+  const [known, struck] = [[...paced.known], [...paced.struck]];
+  // One instance may do work that the others do not, as the holder of a lease does.
+  return samplesOf(exchanges).flatMap((own) => {
+    const sized = bySize(own, { ...paced, known });
+    const worded = byWording(own, [...struck, ...sized.map(({ at }) => own[at]!)]);
+    known.push(...sized.map(({ shape }) => shape));
+    struck.push(...[...sized, ...worded].map(({ at }) => own[at]!));
+    return [...sized, ...worded]
+      .flatMap((choice) => [choice, ...withOtherResponse(own, choice)])
+      .map((choice) => ({ ...goalOf(choice, where), ...wordedOf(own, choice) }));
+  });
 }
 
 /**
@@ -51,7 +57,7 @@ export function amidBurst(
   where: Where & Pick<Point, 'hold'>,
 ): Goal[] {
   if (first === undefined) return [];
-  const indexes = indexesOf(sampleOf(exchanges), first);
+  const indexes = indexesOf(samplesOf(exchanges)[0]!, first);
   const nth = nthOf(indexes.length);
   const at = indexes[nth - 1];
   return at === undefined ? [] : [goalOf({ at, shape: { ...first, nth } }, where)];
@@ -121,8 +127,10 @@ function wordedOf(own: readonly Exchange[], { at, shape }: Choice): Pick<Goal, '
 }
 
 /** Places count for each instance by itself. */
-function sampleOf(exchanges: readonly Exchange[]): Exchange[] {
-  return exchanges.filter(({ service }) => service === exchanges[0]!.service).slice(0, SAMPLE);
+function samplesOf(exchanges: readonly Exchange[]): Exchange[][] {
+  return Array.from(groupBy(exchanges, ({ service }) => service).values(), (own) =>
+    own.slice(0, SAMPLE),
+  );
 }
 
 function goalOf({ at, shape }: Choice, where: Where): Goal {

@@ -396,6 +396,6 @@ function excusesOf(excused: readonly Result[]): string[] {
 
 /** The same for the goals whose delays count from the same moment of the same handler. */
 function handlerKey({ points: [point], handler }: Goal): string {
-  const { service, stream, consumer, subject, at, hold } = point!;
-  return JSON.stringify([service, stream, consumer, subject, at, hold, handler!.of]);
+  const { service, stream, consumer, subject, at, hold, sameInstance } = point!;
+  return JSON.stringify([service, stream, consumer, subject, at, hold, sameInstance, handler!.of]);
 }

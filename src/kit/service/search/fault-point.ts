@@ -80,10 +80,14 @@ export interface FaultPoint {
    * Of `refusePublish`. `noResponders`, the default: that response for 1 s, on that kind of subject. `error`: an error of
    * JetStream for that one message and its retries. `noLeader`: no response for that message, and then "no responders"
    * for 10 s. `noQuorum`: no response at all for 10 s. `electionEnds`: "no responders" for that one message
-   * and its retries. Each applies to all instances that share the work.
+   * and its retries. `longElection`: the same for 10 s. Each applies to all instances that share the work.
    */
-  readonly response?: 'noResponders' | 'error' | 'noLeader' | 'noQuorum' | 'electionEnds';
-  /** Of `sigterm`: the messages from `hold` on arrive one by one during the shutdown. Default false. */
+  readonly response?:
+    'noResponders' | 'error' | 'noLeader' | 'noQuorum' | 'electionEnds' | 'longElection';
+  /**
+   * Of `sigterm`: the messages from `hold` on arrive one by one during the shutdown. Of `rollingRestart`:
+   * the first of them arrives after a server's lame-duck notice. Default false.
+   */
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
@@ -98,10 +102,12 @@ export interface FaultPoint {
    * Default false.
    */
   readonly alone?: boolean;
+  /** Of a kill with `alone`: the instance that was hit also gets what it has left. Default false. */
+  readonly sameInstance?: boolean;
 }
 
 export function isLongRefusal({ response }: FaultPoint): boolean {
-  return response === 'noLeader' || response === 'noQuorum';
+  return response === 'noLeader' || response === 'noQuorum' || response === 'longElection';
 }
 
 /** The options of `nats.arm()`. */

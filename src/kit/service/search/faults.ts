@@ -27,7 +27,7 @@ import {
 import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import { withEachResponse } from './refusal-points.js';
-import { alsoAmidMessages } from './shutdown-points.js';
+import { alsoAmidMessages, amidLameDuck } from './shutdown-points.js';
 import * as work from './work-points.js';
 
 interface Facts {
@@ -179,7 +179,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'In a third (`no leader`) it is as if the leader of the stream had crashed: ' +
       'one publish gets no response, and the others of all its instances "no responders" for 10 s. ' +
       'In a fourth (`no quorum`) none gets a response for 10 s, as if that leader had lost its quorum. ' +
-      'If the handler publishes on that kind of subject again, a fifth (`only that message`) has "no responders" for one message and its retries.',
+      'If the handler publishes on that kind of subject again, a fifth (`only that message`) has "no responders" for one message and its retries, for 10 s if the third applies.',
     shows:
       'The connection stayed open, and a request was refused or left unanswered. A pass counts them.',
     finds:
@@ -321,12 +321,12 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   rollingRestart: row({
     frame: null,
     hits: 'server',
-    points: work.duringWork('any'),
+    points: amidLameDuck(work.duringWork('any')),
     effect: restartInTurn,
     proof: workedElsewhere,
     happens:
       'Each server in turn enters lame-duck mode and starts again, ' +
-      '[also as another version](#a-rolling-upgrade).',
+      '[also as another version](#a-rolling-upgrade). If the test has one to spare, a message arrives after the first notice.',
     shows: 'The service moved, and finished a message while its server stayed away.',
     finds: 'It does not move to another server.',
   }),
@@ -342,6 +342,13 @@ export function triggerOf({ fault, at = 'receive' }: FaultPoint): FaultTrigger {
 /** An outage tests whether a service goes on working, which only later work can show. */
 export function isOutage(fault: ServiceFault): boolean {
   return !['process', 'reply', 'publish', 'exchange'].includes(FAULTS[fault].hits);
+}
+
+/** Whether it kills a process before that has finished its message. */
+export function leavesMessage(fault: ServiceFault): boolean {
+  const { hits, frame } = FAULTS[fault];
+  const isFinished = frame?.passes === true && frame.at !== 'publish';
+  return hits === 'process' && fault !== 'sigterm' && !isFinished;
 }
 
 /** A client may notice only late that its pull request is gone. */

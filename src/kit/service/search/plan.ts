@@ -8,7 +8,7 @@ import {
   type FaultPoint,
   type ServiceFault,
 } from './fault-point.js';
-import { FAULTS, isOutage } from './faults.js';
+import { FAULTS, isOutage, leavesMessage } from './faults.js';
 import type { Goal } from './goal.js';
 import { withHold } from './holds.js';
 import { pointKey } from './point-text.js';
@@ -44,10 +44,9 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   for (const fault of options.faults) {
     const goals = FAULTS[fault].points(setting);
     if ('cause' in goals) omitted.push({ fault, ...goals });
-    const planned = ('cause' in goals ? [] : goals).flatMap((goal) => [
-      goal,
-      ...inFullBatch(fault, goal, baseline, options),
-    ]);
+    const planned = ('cause' in goals ? [] : goals)
+      .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
+      .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
     for (const goal of planned) {
       for (const [round, where] of goal.points.entries()) {
         const keepsOrder = goal.path !== undefined && needsNoHold(fault, options);
@@ -89,6 +88,21 @@ function inFullBatch(
   return points.length === 0
     ? []
     : [{ ...goal, points: points.map((each) => ({ ...each, hold: 0 })) }];
+}
+
+/** Another instance would mostly get what a kill has left, and lacks the local state of the one that was hit. */
+function atSameInstance(
+  fault: ServiceFault,
+  goal: Goal,
+  baseline: Baseline,
+  { needsLaterWork, arm }: PlanOptions,
+): Goal[] {
+  const points = goal.points.filter((where) => hasSiblings({ fault, ...where }, baseline));
+  // With `recoverWithin`, every trial goes that way.
+  if (!leavesMessage(fault) || !needsLaterWork || arm.recoverWithin !== undefined) return [];
+  return points.length === 0
+    ? []
+    : [{ ...goal, points: points.map((each) => ({ ...each, sameInstance: true })) }];
 }
 
 /** Two goals can share a point, and a short handler has few moments. Exchanges at one place may differ in shape. */

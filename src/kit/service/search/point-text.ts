@@ -8,6 +8,7 @@ const RESPONSES = {
   noLeader: 'no leader',
   noQuorum: 'no quorum',
   electionEnds: 'only that message',
+  longElection: 'only that message, for long',
 };
 
 /** `killBeforeAck (worker, JOBS, ack 3)`. */
@@ -38,6 +39,7 @@ export function pointText(point: FaultPoint): string {
     RESPONSES[point.response ?? 'noResponders'],
     server && `${server} server`,
     point.amidMessages === true && 'amid messages',
+    point.sameInstance === true && 'same instance',
   ];
   return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }

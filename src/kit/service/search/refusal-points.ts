@@ -15,12 +15,19 @@ export function withEachResponse(find: PointFinder): PointFinder {
     const goals = find(setting);
     if ('cause' in goals) return goals;
     const long = goals.filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline));
+    const followed = goals.filter(({ points }) =>
+      isFollowedInHandler(points[0]!, setting.baseline),
+    );
     return [
       ...goals,
       ...goalsWith('error', goals),
       ...goalsWith(
         'electionEnds',
-        goals.filter(({ points }) => isFollowedInHandler(points[0]!, setting.baseline)),
+        followed.filter((goal) => !long.includes(goal)),
+      ),
+      ...goalsWith(
+        'longElection',
+        followed.filter((goal) => long.includes(goal)),
       ),
       ...goalsWith('noLeader', long),
       ...goalsWith('noQuorum', long),

@@ -1,8 +1,9 @@
-/** The points at which messages arrive while a service shuts down. */
+/** The points at which messages arrive while a service or its server shuts down. */
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { Goal, Point, PointFinder } from './goal.js';
+import { withHold } from './holds.js';
 import { idleBefore } from './idle-points.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
@@ -31,14 +32,35 @@ export function alsoAmidMessages(find: PointFinder): PointFinder {
   };
 }
 
+/** One more message has to be left for the time in which the server is away, and the last one for afterwards. */
+export function amidLameDuck(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    const { baseline } = setting;
+    if ('cause' in goals || !baseline.services.every((each) => missesNothing(each, baseline)))
+      return goals;
+    const amid = (point: Point): Point => {
+      const { hold = Infinity } = withHold({ fault: 'rollingRestart', ...point }, baseline);
+      return hold + 2 <= baseline.sentByTest ? { ...point, hold, amidMessages: true } : point;
+    };
+    return goals.map((goal) => ({ ...goal, points: goal.points.map(amid) }));
+  };
+}
+
+/** Whether each of its messages comes again if it is away. */
+function missesNothing({ steps }: KnownService, { streams }: Baseline): boolean {
+  return inputsIn(steps).every((step) => step.kind === 'request' || isDurableIn(streams, step));
+}
+
 /**
  * A shutdown that waits for a handler is longer than that of an idle service. Nothing shows after the signal
  * which consumers it has deleted, so all have to be durable.
  */
-function amidSlowHandlers({ name, steps }: KnownService, baseline: Baseline): Goal[] {
+function amidSlowHandlers(service: KnownService, baseline: Baseline): Goal[] {
+  if (!missesNothing(service, baseline)) return [];
+  const { name, steps } = service;
   const { services, sends, streams, sentByTest } = baseline;
   const inputs = inputsIn(steps);
-  if (!inputs.every((step) => step.kind === 'request' || isDurableIn(streams, step))) return [];
   const numberOf = numbersOf(services, sends);
   const workMs = new Map(
     steps.flatMap((step) =>

@@ -30,6 +30,8 @@ interface Setting {
 
 /** After the trigger: the exchanges of that instance so far, and those that had the shape. */
 interface Watch extends Omit<Hit, 'exchange'> {
+  /** The count of the trigger. */
+  readonly nth: number;
   readonly seen: Set<Exchange>;
   readonly fitting: Set<Exchange>;
 }
@@ -46,7 +48,10 @@ export class Trigger {
   #count = 0;
   /** The count at which the trigger came; null: it has not. */
   #dueAt: number | null = null;
-  #watch: Watch | null = null;
+  /** By instance. */
+  readonly #watches = new Map<string, Watch>();
+  /** The place of the exchange, if another instance has reached it than the one of the point. */
+  #elsewhere: Pick<FaultPoint, 'nth' | 'exchange'> | null = null;
   #isHit = false;
   /** When the services last came closer to the point. */
   #movedMs = 0;
@@ -72,6 +77,7 @@ export class Trigger {
   /** The point as it was reached, which is later than planned if its place went to another site. */
   get point(): FaultPoint {
     const nth = this.#dueAt;
+    if (this.#elsewhere !== null) return { ...this.#point, ...this.#elsewhere };
     return nth === null || nth === (this.#point.nth ?? 1) ? this.#point : { ...this.#point, nth };
   }
 
@@ -81,7 +87,8 @@ export class Trigger {
 
   /** How far the services have come. */
   get progress(): { readonly triggers: number; readonly exchanges: number | null } {
-    return { triggers: this.#count, exchanges: this.#watch?.seen.size ?? null };
+    const [first] = this.#watches.values();
+    return { triggers: this.#count, exchanges: first?.seen.size ?? null };
   }
 
   isWatched({ name, group }: Service): boolean {
@@ -99,8 +106,10 @@ export class Trigger {
 
   /** The test is about to send a message, or a service has become ready. */
   async onMoment(kind: 'test' | 'ready', service: Service): Promise<void> {
-    if (kind === this.kind && this.isWatched(service) && this.#isDue(null))
-      await this.#reach(service, null);
+    if (kind !== this.kind || !this.isWatched(service)) return;
+    // Any instance may have the exchange of that shape.
+    const isForAll = kind === 'ready' && this.#setting.shape !== null && this.#watches.size > 0;
+    if (this.#isDue(null) || isForAll) await this.#reach(service, null);
   }
 
   /** It also ends when the point is reached. */
@@ -165,7 +174,8 @@ export class Trigger {
   /** At a frame it acts before its first `await`. */
   async #reach(service: Service, step: Step | null): Promise<void> {
     if (this.#part !== null) {
-      this.#watch = { service, step, seen: new Set(), fitting: new Set() };
+      const watch = { service, step, nth: this.#count };
+      this.#watches.set(service.name, { ...watch, seen: new Set(), fitting: new Set() });
       return;
     }
     if (this.#isResting)
@@ -178,14 +188,9 @@ export class Trigger {
 
   /** Returns whether the part passes. */
   #onExchange(exchange: Exchange, part: ExchangePart): boolean {
-    const watch = this.#watch;
+    const watch = this.#watches.get(exchange.service);
     const { dependency = exchange.dependency, exchange: place = 1 } = this.#point;
-    if (
-      watch?.service.name !== exchange.service ||
-      dependency !== exchange.dependency ||
-      this.#isOver
-    )
-      return true;
+    if (watch === undefined || dependency !== exchange.dependency || this.#isOver) return true;
     const { service, step, seen, fitting } = watch;
     const { shape } = this.#setting;
     if (part === 'request') seen.add(exchange);
@@ -194,6 +199,7 @@ export class Trigger {
     if (shape !== null && fits(exchange, shape)) fitting.add(exchange);
     if (shape === null ? nth !== place : fitting.size !== shape.nth) return true;
     if (step !== null) Object.assign(exchange, { label: step.label, nth });
+    if (watch.nth !== this.#dueAt) this.#elsewhere = { nth: watch.nth, exchange: nth };
     this.#hit({ service, step, exchange });
     return false;
   }

@@ -28,6 +28,7 @@ interface Case extends SearchOptions {
   readonly isPinned?: boolean;
   readonly servers?: number;
   readonly instances?: number;
+  readonly ids?: readonly string[];
   readonly sends?: 'requests' | 'a request first';
   readonly checks?: 'results';
   readonly consumer?: object;
@@ -80,7 +81,12 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     {
       mistake: 'ignores no responders before a second publish',
       checks: 'results',
-      says: "response: 'electionEnds'",
+      says: "response: 'longElection'",
+    },
+    {
+      mistake: 'retries for three seconds before a second publish',
+      checks: 'results',
+      says: "response: 'longElection'",
     },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
     { mistake: 'retries for three seconds', checks: 'results', says: "response: 'noLeader'" },
@@ -100,6 +106,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   randomKill: [
     { mistake: 'claims first', says: 'work 2' },
     { mistake: 'clears only its own locks', instances: 2, says: LOST },
+    { mistake: 'marks first on its own disk', instances: 2, says: 'sameInstance: true' },
   ],
   disconnect: [{ mistake: 'drops its work at a disconnect', says: LOST }],
   streamStepDown: [{ mistake: 'drops a part', servers: 3, says: 'at streamStepDown (RESULTS' }],
@@ -131,6 +138,12 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     },
   ],
   rollingRestart: [
+    {
+      mistake: 'skips work after a lame-duck notice',
+      servers: 3,
+      ids: [...'abcdefgh'],
+      says: 'amidMessages: true',
+    },
     { mistake: 'knows one server', servers: 3, says: 'but no other server' },
     { mistake: 'has a second client for one server', servers: 3, says: 'but no other server' },
   ],
@@ -153,7 +166,15 @@ async function settle(nats: NatsFixture, stall: string | undefined): Promise<voi
 }
 
 function testOf(given: Omit<Case, 'says'>): SearchedTest {
-  const { mistake, instances = 1, sends, checks, consumer = {}, results: config } = given;
+  const {
+    mistake,
+    ids = IDS,
+    instances = 1,
+    sends,
+    checks,
+    consumer = {},
+    results: config,
+  } = given;
   let trials = 0;
   return async ({ nats }) => {
     const isFirst = trials++ === 0 && given.isPinned !== true;
@@ -169,14 +190,14 @@ function testOf(given: Omit<Case, 'says'>): SearchedTest {
     for (let each = 0; each < instances; each++)
       await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
     if (sends === 'a request first') await nats.request('ask', IDS[0]);
-    if (sends === 'requests') for (const id of IDS) await nats.request('ask', id);
-    else await jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
+    if (sends === 'requests') for (const id of ids) await nats.request('ask', id);
+    else await jobs.publish(ids.map((body) => ({ subject: 'jobs.a', body })));
     await settle(nats, isFirst ? undefined : given.stall);
     const effects =
       checks === 'results'
         ? (await results.messages()).map(({ text }) => text)
         : readFileSync(env.BOOKS, 'utf8').trim().split('\n');
-    expect(effects.sort()).toEqual(IDS);
+    expect(effects.sort()).toEqual(ids);
   };
 }
 

@@ -93,7 +93,7 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   const forMs = isOutage ? OUTAGE_MS : REFUSED_FOR_MS;
   const untilMs = Date.now() + forMs;
   // If the handler's next publish failed too, its retry would repair an error that it has ignored.
-  const isForOne = point.response === 'error' || point.response === 'electionEnds';
+  const isForOne = ['error', 'electionEnds', 'longElection'].includes(point.response ?? '');
   const refusal: Rule = {
     fits: isForOne ? repeatsOf(label) : (each) => matches(pattern, each.subject),
     untilMs,
@@ -105,7 +105,8 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
     ({ proxies }) => proxies.observer,
   );
   for (const [at, observer] of observers.entries()) {
-    const unanswered = point.response === 'noQuorum' ? Infinity : Number(isOutage && at === 0);
+    const unanswered =
+      point.response === 'noQuorum' ? Infinity : Number(point.response === 'noLeader' && at === 0);
     observer.refuse({ ...refusal, unanswered });
   }
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
@@ -142,6 +143,7 @@ export function refusedOnOpenConnection(
   const seen = {
     noResponders: `${attempts} refused`,
     electionEnds: `${attempts} of one message refused`,
+    longElection: `${attempts} of one message refused in ${length}`,
     error: `${attempts} refused as "${ERROR.description}"`,
     noLeader: `1 attempt unanswered and ${refused - 1} refused in ${length}`,
     noQuorum: `${attempts} unanswered in ${length}`,

@@ -1,4 +1,8 @@
-/** Keeps a killed instance down for its siblings. A quick restart may clear what they would stumble over, such as a lock. */
+/**
+ * Which instance gets what a killed one has left. A quick restart may clear what its siblings would stumble over,
+ * such as a lock, and only the same instance meets its own files.
+ */
+import { inputsIn, type Step } from '../../proxy/traffic.js';
 import { siblingsOf, type Injection, type Proof } from '../injection.js';
 import { endedAtWork, endProcess, type Ending } from './process.js';
 
@@ -25,4 +29,46 @@ export function handedOver(ending: Ending, on: Injection): Proof {
   return taken === undefined
     ? { ...proof, notTested: [...proof.notTested, situation] }
     : { ...proof, text: `${proof.text}, and ${taken.service} got it`, tested: [situation] };
+}
+
+/** The unfinished messages of a process, the oldest first, and when it had ended. */
+interface Left {
+  readonly steps: readonly Step[];
+  readonly endedMs: number;
+}
+
+/**
+ * Whether each of them has come again, to any instance.
+ *
+ * @internal
+ */
+export function haveComeAgain(left: Left, on: Injection): boolean {
+  const receivers = receiversSince(left.endedMs, on);
+  return left.steps.every(({ label }) => receivers.has(label));
+}
+
+/**
+ * Adds to a proof whether the instance that was killed got the oldest of them.
+ *
+ * @internal
+ */
+export function cameBack(proof: Proof, { steps: [oldest], endedMs }: Left, on: Injection): Proof {
+  if (proof.miss !== null || oldest === undefined) return proof;
+  const { name, group } = on.service;
+  const situation = `a message of a killed ${group} at the same instance`;
+  return receiversSince(endedMs, on).get(oldest.label) === name
+    ? { ...proof, text: `${proof.text}, and ${name} got it again`, tested: [situation] }
+    : { ...proof, notTested: [...proof.notTested, situation] };
+}
+
+/** By message: the first instance of the team that received it after that time. */
+function receiversSince(
+  fromMs: number,
+  { parts, service, services }: Injection,
+): Map<string, string> {
+  const team = [service, ...siblingsOf(service, services)].map(({ name }) => name);
+  const later = inputsIn(parts.traffic.steps).filter(
+    (step) => step.atMs > fromMs && !step.isLost && team.includes(step.service),
+  );
+  return new Map(later.toReversed().map((step) => [step.label, step.service]));
 }

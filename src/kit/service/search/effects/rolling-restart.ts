@@ -1,9 +1,11 @@
 /** Restarts one server after the other. While its server is away, a service has to move and to work. */
 import { LockstepError } from '../../../../base/errors.js';
 import { listed } from '../../../../base/text.js';
+import { poll } from '../../../../io/waits.js';
 import { isReplicated, placementOf } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
 import { MET } from '../../../../testbed/until.js';
+import { INPUTS } from '../../proxy/traffic.js';
 import type { Service } from '../../service.js';
 import { awaitWork } from '../await-work.js';
 import {
@@ -21,6 +23,7 @@ const MOVE_WITHIN = '45s';
 const RECONNECT_MS = 5_000;
 /** A client that knows other servers tries them long before this many attempts on one. */
 const ATTEMPTS_MAX = 5;
+const FOR_THE_NOTICE = { withinMs: 30_000, everyMs: 10 };
 
 interface RollingRestart extends Observed {
   /** The services that lost their server, those that took another, and those that worked there. */
@@ -31,6 +34,8 @@ interface RollingRestart extends Observed {
   readonly partly: ReadonlySet<string>;
   /** The streams and consumers that were away with a server. */
   readonly single: ReadonlySet<string>;
+  /** Whether a service received a message between a lame-duck notice and the end of that server. */
+  readonly metNotice: boolean;
 }
 
 /**
@@ -47,6 +52,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     new Set<string>(),
     new Set<string>(),
   ];
+  let metNotice: boolean | null = null;
   for (const server of parts.servers) {
     const hit = services.filter(({ proxies }) => proxies.connected.includes(server));
     const movers =
@@ -55,7 +61,10 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     for (const { group } of hit) left.add(group);
     for (const name of away) single.add(name);
     const counts = movers.map(({ proxies }) => proxies.connections);
-    await asHarness(servers.stopForRestart(server));
+    const stopping = asHarness(servers.stopForRestart(server));
+    if (on.point.amidMessages === true && movers.length > 0 && away.length === 0)
+      metNotice ??= await sendAfterNotice(movers, stopping, on);
+    await stopping;
     const sinceMs = Date.now();
     await Promise.all(movers.map((service, at) => untilMoved(service, counts[at]!, server, on)));
     for (const [at, service] of movers.entries()) {
@@ -73,10 +82,45 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     }
     await asHarness(servers.start(server).then(() => servers.untilHealthy()));
   }
-  return { endedMs: Date.now(), left, moved, worked, partly, single };
+  return {
+    endedMs: Date.now(),
+    left,
+    moved,
+    worked,
+    partly,
+    single,
+    metNotice: metNotice ?? false,
+  };
 }
 
-export function workedElsewhere({ left, moved, worked, partly, single }: RollingRestart): Proof {
+/** Returns whether one of them received a message before its server had stopped. */
+async function sendAfterNotice(
+  services: readonly Service[],
+  stopping: Promise<void>,
+  { gate, parts }: Injection,
+): Promise<boolean> {
+  let isOver = false;
+  const over = stopping.catch(() => undefined).then(() => (isOver = true));
+  const connections = services.flatMap(({ proxies }) => proxies.observer.connections);
+  const hasNotice = (): boolean => connections.some((each) => each.hasNotice && each.isOpen);
+  await poll(FOR_THE_NOTICE, () => isOver || hasNotice());
+  const from = parts.traffic.steps.length;
+  if (!hasNotice() || gate.letOneThrough() === null) return false;
+  const hasReceived = (): boolean =>
+    parts.traffic.steps
+      .slice(from)
+      .some(
+        ({ service, kind }) =>
+          INPUTS.includes(kind) && services.some(({ name }) => name === service),
+      );
+  await poll(FOR_THE_NOTICE, () => !hasNotice() || hasReceived());
+  const isMet = hasNotice() && hasReceived();
+  await over;
+  return isMet;
+}
+
+export function workedElsewhere(seen: RollingRestart): Proof {
+  const { left, moved, worked, partly, single, metNotice } = seen;
   if (left.size === 0) return missed('noEffect', 'no service was connected');
   const stayed = [...left].filter((name) => !moved.has(name));
   const idle = [...moved].filter((name) => !worked.has(name));
@@ -85,6 +129,7 @@ export function workedElsewhere({ left, moved, worked, partly, single }: Rolling
     ...(stayed.length === 0 ? [] : [`a move to another server by ${listed(stayed)} (one URL)`]),
     ...Array.from(partly, (name) => `a connection of ${name} that did not move to another server`),
     ...(idle.length === 0 ? [] : [`work of ${listed(idle)} while a server is away${why}`]),
+    ...(metNotice ? [] : ['a message after a lame-duck notice']),
   ];
   if (worked.size > 0) return proved('it worked while its server was away', notTested);
   return proved(moved.size > 0 ? 'it moved to another server' : 'it lost its server', notTested);
