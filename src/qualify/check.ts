@@ -34,6 +34,8 @@ export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'
   readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
   /** Whether to report an unanswered message that was read, and whose sequence another has taken. */
   readonly reportsReplaced?: boolean;
+  /** The servers whose files a fault has damaged. They may take their time to repair that. */
+  readonly damaged?: ReadonlySet<string>;
   /** For a mirror: the check of its origin. */
   readonly origin: Checked | null;
 }
@@ -105,7 +107,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     differences.addUnnamed({ symptom: 'lost', amount, text });
   }
   for (const server of whole) {
-    const gap = lossesOn(server).gapOf(server);
+    const gap = expectation.damaged?.has(server) === true ? null : lossesOn(server).gapOf(server);
     if (gap === null) continue;
     const text = `${server} lacked ${counted(gap.count, 'message')} for ${duration(gap.forMs, 0)}`;
     differences.addUnnamed({ symptom: 'lost', amount: gap.count, text });

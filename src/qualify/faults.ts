@@ -290,6 +290,7 @@ export class FaultSchedule {
       progress.cutOff = progress.cutOff.filter((each) => each !== server);
     monitor.erased(server, 'memory');
     const { kind } = this.#progress.get(event.by!)!.outcome;
+    if (kind === 'truncate') disturbances.damaged.add(server);
     if (kind !== 'stop' && kind !== 'upgrade') monitor.erased(server, 'buffer');
     if (factsOf(kind).losesDisk === true) monitor.erased(server, 'file');
   }

@@ -168,7 +168,6 @@ export function generateScenario(seed: number, version: string): ExplicitScenari
 /**
  * Faults for a user's streams. Any three seeds in a row have every kind that applies. In each run,
  * every stream meets an update that changes no behaviour, and a fault of one of its servers.
- * Streams that are scaled return to their size.
  */
 export function generateFaults(
   seed: number,
@@ -239,7 +238,7 @@ function eachInTurn({ prng, servers }: Cluster, isVolatile: boolean): StreamFaul
   }));
 }
 
-/** One stream gets another number of replicas, mostly for a while. Copies are left to a recipe of their own. */
+/** One stream gets another number of replicas. Copies are left to a recipe of their own. */
 function scalings(
   configs: readonly StreamConfig[],
   { prng, servers }: Cluster,

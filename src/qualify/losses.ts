@@ -53,7 +53,7 @@ export interface Gap {
 }
 
 /** A store that is being rebuilt may lack messages for a shorter time, or in fewer reports. */
-const GAP_MIN = { forMs: 3_000, reports: 4 };
+const GAP_MIN = { forMs: 3_000, reports: 3 };
 
 /** A follower that catches up may have the removals of a leader whose progress no poll has shown yet. */
 const SEEN_WITHIN_MS = 2_000;
@@ -139,7 +139,9 @@ export class Losses {
 
   /** The largest gap of a server's copy, even if that was filled again or has left the stream's group. */
   gapOf(server: string): Gap | null {
-    const own = this.#watched.sightings.get(server) ?? [];
+    const own = (this.#watched.sightings.get(server) ?? []).flatMap((seen) =>
+      seen.untilMs === undefined ? seen : [seen, { ...seen, atMs: seen.untilMs }],
+    );
     const counts = own.map((seen) => this.#lacking(seen));
     let [gap, from]: [Gap | null, number] = [null, 0];
     for (const [at, { atMs }] of own.entries()) {

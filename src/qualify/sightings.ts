@@ -14,6 +14,8 @@ export interface Sighting extends Pick<StreamState, 'first' | 'last' | 'messages
   readonly left?: Pick<Sighting, 'last' | 'atMs'>;
   /** Milliseconds since 1970, not before the server answered. */
   readonly atMs: number;
+  /** Of the second of two equal reports: when the last further one came. */
+  readonly untilMs?: number;
 }
 
 export type Report = Pick<Sighting, 'first' | 'last' | 'messages' | 'bytes'>;

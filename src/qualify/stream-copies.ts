@@ -168,13 +168,13 @@ export class StreamCopies {
       markersUntilMs,
       watch: watched,
     } = stream;
-    const { passedUntilMs, overMs } = this.#options.disturbances;
+    const { passedUntilMs, overMs, damaged } = this.#options.disturbances;
     const periods = stream.periods(Date.now());
     const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
     // Where nothing removes messages, the last look needs no sequences for this.
     const reportsReplaced = stream.origin === null && stream.canRemove;
     const published = ledger.messages;
-    return { published, subjectOf, passedUntilMs, overMs, reportsReplaced, ...history };
+    return { published, subjectOf, passedUntilMs, overMs, damaged, reportsReplaced, ...history };
   }
 
   #checkSources(copies: readonly Copy[]): Checked {

@@ -229,7 +229,8 @@ export class StreamJudge {
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
     const look = new LastLook(this.stream, this.#recovery, this.#options);
-    return { result, reasons, works, isSound, lastLook: () => look.since(reading) };
+    const lastLook = async (): Promise<Reason[]> => this.#unlessErased(await look.since(reading));
+    return { result, reasons, works, isSound, lastLook };
   }
 
   /** One stall must not hide another, so only the consumer that has stalled gets no second wait. */

@@ -4,7 +4,6 @@
  * the messages that no acknowledgement names. Where messages can be removed, each one is read as it
  * is stored.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert } from '../base/collections.js';
 import { objectOf } from '../base/json.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -61,7 +60,8 @@ export class StreamWatch implements Watched {
       this.#outside.delete(server);
       const now = { first, last, messages, bytes, atMs, ...(joined && { joined }) };
       // Keeps a state twice, because a single report proves no loss.
-      if (!isDeepStrictEqual({ ...own.at(-2), atMs }, now)) own.push(now);
+      const isKept = !joined && own.length > 1 && own.slice(-2).every((each) => isSame(each, now));
+      own.push(isKept ? { ...own.pop()!, untilMs: atMs } : now);
     }
     this.#noteOutside(monitor, atMs);
   }
@@ -160,4 +160,8 @@ export class StreamWatch implements Watched {
       this.#comparedUpTo = seq;
     }
   }
+}
+
+function isSame(one: Report, other: Report): boolean {
+  return (['first', 'last', 'messages', 'bytes'] as const).every((key) => one[key] === other[key]);
 }

@@ -94,11 +94,11 @@ class MessageIds implements Client {
           const example = `the first came later, as ${grouped(seq)}`;
           return `it called ${counted(amount, 'message id')} a duplicate before it had stored it: ${example}`;
         },
-      ),
+      ).map((each) => ({ ...each, parts: ['duplicates'] })),
       ...proven('misreported', [...this.#unnamed], (seq, amount) => {
         const what = `${counted(amount, 'stored message')} a duplicate without its sequence`;
         return `it called ${what}, the first is ${grouped(seq)}`;
-      }),
+      }).map((each) => ({ ...each, parts: ['duplicates'] })),
     ];
   }
 

@@ -70,16 +70,16 @@ class Rollups implements Client {
     if (this.#old === 'empty' && (await publisher.send(old, {})).failure === null)
       this.#old = 'waiting';
     const isOld = this.#old === 'waiting' && !disturbances.areOn;
-    if (isOld) this.#old = 'done';
     const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT) + this.#refused;
     const subject = isOld ? old : ownSubject(configs()[0]!, `rollup${nth}`)!;
-    for (let left = PLAIN_MESSAGES; left > 0; left--) {
+    for (let left = isOld ? 0 : PLAIN_MESSAGES; left > 0; left--) {
       const { failure } = await publisher.send(subject, {});
       if (failure !== null) return failure;
     }
     const { message, failure } = await publisher.send(subject, { 'Nats-Rollup': 'sub' });
     getOrInsert(this.#rollups, subject, () => []).push(message);
     if (failure === null) this.confirmed++;
+    if (isOld && (failure === null || message.isRejected === true)) this.#old = 'done';
     if (message.isRejected === true) this.#refused++;
     return failure;
   }

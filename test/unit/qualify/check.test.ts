@@ -1,5 +1,5 @@
 /** The comparison of a stream's copies with the ledger. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { sumOf } from '../../../src/base/collections.js';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
@@ -10,6 +10,7 @@ import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { bytesOf, Ledger, type Published } from '../../../src/qualify/ledger.js';
 import type { LimitPeriod } from '../../../src/qualify/limits.js';
 import type { Watched } from '../../../src/qualify/sightings.js';
+import { StreamWatch, type WatchOptions } from '../../../src/qualify/watch.js';
 
 type Held = readonly (readonly [seq: number, message: Published | null])[];
 
@@ -420,6 +421,22 @@ describe('a later repair hides nothing', () => {
     ['a hole, in two reports', reports([11, 20], 1, 8), []],
   ])('a replica lacks %s', (_, watched, texts) => {
     expect(textsOf(check(published, end, { watched }))).toEqual(texts);
+  });
+
+  it('nor does a replica that stands still', () => {
+    const watch = new StreamWatch({ name: 'S' } as WatchOptions);
+    using now = vi.spyOn(Date, 'now');
+    for (const [at, messages] of [10, 8, 10, 8, 8, 8, 8, 8, 10].entries()) {
+      now.mockReturnValue((11 + at) * SECOND);
+      const copy = { first: 1, last: 10, messages, config: {} };
+      watch.observe({ copiesOf: () => new Map([['n1', copy]]), answering: [] } as never);
+    }
+    expect(textsOf(check(published, end, { watched: watch }))).toEqual([
+      'n1 lacked 2 messages for 4 s',
+    ]);
+    expect(textsOf(check(published, end, { watched: watch, damaged: new Set(['n1']) }))).toEqual(
+      [],
+    );
   });
 
   it('nor does the end of a replica', () => {

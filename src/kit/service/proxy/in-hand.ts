@@ -114,3 +114,8 @@ export class InHand {
 export function sourceKey({ stream, consumer, subscription = '' }: Step): string {
   return stream === undefined ? subscription : `${stream} ${consumer ?? ''}`;
 }
+
+/** The same for all steps about one message of one source. */
+export function messageKey(step: Step): string {
+  return `${sourceKey(step)} ${step.label}`;
+}

@@ -28,11 +28,13 @@ export async function shareTheRest(on: Injection, isMet: () => boolean): Promise
  * of which they may connect again; null: it has no siblings.
  *
  * @param isMet  whether it has worked again
+ * @param hasTheRest  whether what it had left has come again, which is awaited for a short time
  * @internal
  */
 export async function leaveAlone(
   on: Injection,
   isMet: () => boolean,
+  hasTheRest: () => boolean,
 ): Promise<(() => Promise<void>) | null> {
   const { service, services, parts, point } = on;
   const siblings = service.proxies.observer.canShareWork
@@ -58,6 +60,7 @@ export async function leaveAlone(
     const alike = siblings.filter(({ group }) => point.at === 'ready' && group === service.group);
     try {
       await awaitWork({ what, services: [service, ...alike], isMet }, on);
+      await poll(FOR_THE_REST, () => hasTheRest() || parts.signal.aborted);
     } finally {
       for (const end of ends) end();
     }

@@ -337,8 +337,8 @@ export class ArmedFault {
     await shareTheRest(on, () => false);
   }
 
-  /** Requires work of the instance that was hit. @param isDone  a further condition for the others to connect again */
-  async #recoverAlone(on: Injection, endedMs: number, isDone: () => boolean): Promise<void> {
+  /** Requires work of the instance that was hit. */
+  async #recoverAlone(on: Injection, endedMs: number, hasTheRest: () => boolean): Promise<void> {
     const { recovery } = this;
     const fromMs = Date.now();
     const { observer } = on.service.proxies;
@@ -353,7 +353,7 @@ export class ArmedFault {
       this.#beginRecovery(endedMs);
       if (await shareTheRest(on, isBack)) return;
     }
-    const workAlone = await leaveAlone(on, () => isBack() && isDone());
+    const workAlone = await leaveAlone(on, isBack, hasTheRest);
     // The wait for its siblings is not its own.
     this.#end(recovery.workedMs === null ? endedMs + Date.now() - fromMs : endedMs);
     this.#state = 'alone';

@@ -1,4 +1,5 @@
 /** The messages that a fault can have harmed, and lockstep's own part in what followed. */
+import { messageKey } from '../proxy/in-hand.js';
 import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 
@@ -20,7 +21,7 @@ export class Circumstances {
   remark: string | null = null;
   /** The messages that it received between SIGTERM and its end. */
   readonly inShutdown: Step[] = [];
-  /** The labels of the messages in hand that have had no ack and no delivery since. */
+  /** The messages in hand that have had no step since. */
   #open = new Set<string>();
   #hasBegun = false;
   #isInShutdown: (step: Step) => boolean = () => false;
@@ -29,8 +30,8 @@ export class Circumstances {
     if (step.isLost) return;
     if (step.isEarly === true) this.earlyDeliveries.push(step);
     if (this.#isInShutdown(step)) this.inShutdown.push(step);
-    if (step.kind === 'delivery') this.#open.delete(step.label);
-    if (step.kind === 'ack' && this.#open.delete(step.label)) this.acknowledgedLater.push(step);
+    if (this.#open.delete(messageKey(step)) && step.kind === 'ack')
+      this.acknowledgedLater.push(step);
     if (step.kind === 'reply' && !this.#hasBegun) this.lastReply = step;
     if (step.kind !== 'ack' || this.#hasBegun) return;
     if (this.acknowledged.push(step) > ACKS_MAX) this.acknowledged.shift();
@@ -47,6 +48,6 @@ export class Circumstances {
     this.#hasBegun = true;
     this.acknowledged = finished?.kind === 'ack' ? [...own, finished] : own;
     this.inHand = process.inHand.steps.filter(({ label }) => label !== finished?.label);
-    this.#open = new Set(this.inHand.map(({ label }) => label));
+    this.#open = new Set(this.inHand.map(messageKey));
   }
 }

@@ -102,7 +102,7 @@ export interface FaultPoint {
    * Default false.
    */
   readonly alone?: boolean;
-  /** Of a kill with `alone`: the instance that was hit also gets what it has left. Default false. */
+  /** Of a kill with `alone`: the others are disconnected right after the restart, before an early redelivery. Default false. */
   readonly sameInstance?: boolean;
 }
 

@@ -179,7 +179,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'In a third (`no leader`) it is as if the leader of the stream had crashed: ' +
       'one publish gets no response, and the others of all its instances "no responders" for 10 s. ' +
       'In a fourth (`no quorum`) none gets a response for 10 s, as if that leader had lost its quorum. ' +
-      'If the handler publishes on that kind of subject again, a fifth (`only that message`) has "no responders" for one message and its retries, for 10 s if the third applies.',
+      'If the handler publishes on that kind of subject again, a fifth (`only that message`) has "no responders" for one message and its retries. Where the third applies, that lasts 10 s (`for long`).',
     shows:
       'The connection stayed open, and a request was refused or left unanswered. A pass counts them.',
     finds:

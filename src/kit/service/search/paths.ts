@@ -2,7 +2,7 @@
  * The ways that the messages of one kind take through their handler. A delivery that ends in a term
  * has met other code than one that ends in an ack, and a redelivery may meet other code than the first.
  */
-import { sourceKey } from '../proxy/in-hand.js';
+import { messageKey, sourceKey } from '../proxy/in-hand.js';
 import type { Step, StepKind, TimedStep } from '../proxy/traffic.js';
 import type { Goal } from './goal.js';
 import { partsOf, type Site } from './sites.js';
@@ -73,8 +73,4 @@ export function pathSuffix({ kind, attempt = 1 }: Step): string {
 /** The same for a delivery or a request, and for the step that finishes it. */
 export function deliveryKey(step: Step): string {
   return `${sourceKey(step)} ${deliveryName(step)}`;
-}
-
-function messageKey(step: Step): string {
-  return `${sourceKey(step)} ${step.label}`;
 }

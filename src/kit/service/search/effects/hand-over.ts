@@ -2,6 +2,7 @@
  * Which instance gets what a killed one has left. A quick restart may clear what its siblings would stumble over,
  * such as a lock, and only the same instance meets its own files.
  */
+import { messageKey } from '../../proxy/in-hand.js';
 import { inputsIn, type Step } from '../../proxy/traffic.js';
 import { siblingsOf, type Injection, type Proof } from '../injection.js';
 import { endedAtWork, endProcess, type Ending } from './process.js';
@@ -44,7 +45,7 @@ interface Left {
  */
 export function haveComeAgain(left: Left, on: Injection): boolean {
   const receivers = receiversSince(left.endedMs, on);
-  return left.steps.every(({ label }) => receivers.has(label));
+  return left.steps.every((step) => receivers.has(messageKey(step)));
 }
 
 /**
@@ -56,7 +57,7 @@ export function cameBack(proof: Proof, { steps: [oldest], endedMs }: Left, on: I
   if (proof.miss !== null || oldest === undefined) return proof;
   const { name, group } = on.service;
   const situation = `a message of a killed ${group} at the same instance`;
-  return receiversSince(endedMs, on).get(oldest.label) === name
+  return receiversSince(endedMs, on).get(messageKey(oldest)) === name
     ? { ...proof, text: `${proof.text}, and ${name} got it again`, tested: [situation] }
     : { ...proof, notTested: [...proof.notTested, situation] };
 }
@@ -70,5 +71,5 @@ function receiversSince(
   const later = inputsIn(parts.traffic.steps).filter(
     (step) => step.atMs > fromMs && !step.isLost && team.includes(step.service),
   );
-  return new Map(later.toReversed().map((step) => [step.label, step.service]));
+  return new Map(later.toReversed().map((step) => [messageKey(step), step.service]));
 }
