@@ -9,6 +9,7 @@ import { numberOf } from '../base/json.js';
 import { counted, duration, grouped, groupedRange } from '../base/text.js';
 import { rangesOf } from '../core/stream/ranges.js';
 import type { SeqRange } from '../core/stream/types.js';
+import { retentionOf } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
@@ -85,7 +86,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     const own = periodsOn(server, periods);
     return own === null ? losses : new Losses(entries, { ...history, periods: own }, copies);
   };
-  const whole = new Set(copies.length === 0 ? [] : expectation.watched.sightings.keys());
+  const whole = new Set(copies.length === 0 ? [] : withoutGaps(expectation));
   for (const copy of copies) {
     const { fates, shortfall } = lossesOn(copy.server).of(copy);
     if (shortfall !== null || fates.includes('lost')) whole.delete(copy.server);
@@ -107,7 +108,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     differences.addUnnamed({ symptom: 'lost', amount, text });
   }
   for (const server of whole) {
-    const gap = expectation.damaged?.has(server) === true ? null : lossesOn(server).gapOf(server);
+    const gap = lossesOn(server).gapOf(server);
     if (gap === null) continue;
     const text = `${server} lacked ${counted(gap.count, 'message')} for ${duration(gap.forMs, 0)}`;
     differences.addUnnamed({ symptom: 'lost', amount: gap.count, text });
@@ -134,6 +135,15 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     removedMs: losses.removedMs,
     expiredMs: losses.expiredMs,
   };
+}
+
+/**
+ * The servers whose copies may not lack a message even for a time. A replica of an interest stream stores
+ * nothing while it lacks the consumers. Upstream: stream.go, noInterest.
+ */
+function withoutGaps({ periods, watched, damaged }: Expectation): string[] {
+  if (periods.some(({ facts }) => retentionOf(facts.config) === 'interest')) return [];
+  return [...watched.sightings.keys()].filter((server) => damaged?.has(server) !== true);
 }
 
 /**

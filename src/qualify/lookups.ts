@@ -1,36 +1,94 @@
-/** Asks a stream for the last message of its subjects, as a KV bucket is read. Its index can lack what its store holds. */
+/** Asks a stream for the last message of its subjects, as a KV bucket is read. Its index can differ from its store. */
 import { spread } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
+import type { StoredMessage } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { subjectOf } from '../nats/jetstream/batches.js';
 import { withRetries } from '../nats/jetstream/retry.js';
+import type { Checked } from './check.js';
+import { foundInStore } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 
+/** Of the subjects that it holds, and again of those that it has emptied. */
 const SUBJECTS_MAX = 100;
 
-/** Errors: timeout, originRefused. */
-export async function unfoundSubjects(
-  admin: Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>,
-  stream: Pick<TestedStream, 'name' | 'subjectOf'>,
-  held: Copy['held'],
-): Promise<Obstacle[]> {
-  const lasts = new Map<string, number>();
-  for (const [seq, message] of held) {
-    const subject = message && stream.subjectOf(message);
-    if (subject !== null) lasts.set(subject, seq);
+/** A read that the store refutes. */
+interface Miss {
+  readonly subject: string;
+  readonly seq: number;
+  /** The message was not found by its sequence either, which a removal can explain. */
+  readonly isGone?: boolean;
+}
+
+export class Lookups {
+  readonly #admin: Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>;
+  readonly #stream: Pick<TestedStream, 'name' | 'ledger' | 'subjectOf' | 'identify'>;
+  readonly #misses: Miss[] = [];
+
+  constructor(
+    admin: Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>,
+    stream: Pick<TestedStream, 'name' | 'ledger' | 'subjectOf' | 'identify'>,
+  ) {
+    this.#admin = admin;
+    this.#stream = stream;
   }
-  const unfound: [string, number][] = [];
-  for (const [subject, seq] of spread([...lasts], SUBJECTS_MAX)) {
-    const last = await withRetries(() => admin.lastMessage(stream.name, subject));
-    if (last !== null && last.seq >= seq && subjectOf(last) === subject) continue;
-    // It may have been removed since it was read.
-    if ((await withRetries(() => admin.messageAt(stream.name, seq))) !== null)
-      unfound.push([subject, seq]);
+
+  /** Errors: timeout, originRefused. @param held  what a replica has just given back */
+  async ask(held: Copy['held']): Promise<void> {
+    const { ledger, subjectOf: storedAs } = this.#stream;
+    const lasts = new Map<string, number>();
+    for (const [seq, message] of held) {
+      const subject = message && storedAs(message);
+      if (subject !== null) lasts.set(subject, seq);
+    }
+    const sent = new Set(ledger.messages.flatMap((message) => storedAs(message) ?? []));
+    const emptied = [...sent].filter((subject) => !lasts.has(subject));
+    for (const [subject, seq] of spread([...lasts], SUBJECTS_MAX))
+      await this.#askForHeld(subject, seq, held);
+    for (const subject of spread(emptied, SUBJECTS_MAX)) await this.#askForEmptied(subject);
   }
-  return proven('misreported', unfound, ([subject, seq], amount) => {
-    const example = `the first is ${grouped(seq)} on ${subject}`;
-    return `it does not find the last message of ${counted(amount, 'subject')}: ${example}`;
-  }).map((each) => ({ ...each, parts: ['subjects'] }));
+
+  /** @param removedMs  as it is known after the requests */
+  obstacles(removedMs: Checked['removedMs']): Obstacle[] {
+    const wrong = this.#misses.filter(({ seq, isGone }) => !isGone || removedMs(seq) === Infinity);
+    return proven('misreported', wrong, ({ subject, seq }, amount) => {
+      const example = `the first is ${grouped(seq)} on ${subject}`;
+      return `it misreads the last message of ${counted(amount, 'subject')}: ${example}`;
+    }).map((each) => ({ ...each, parts: ['subjects'] }));
+  }
+
+  async #askForHeld(subject: string, seq: number, held: Copy['held']): Promise<void> {
+    const last = await this.#last(subject);
+    if (last === null || last.seq < seq) {
+      const own = await this.#at(seq);
+      // A leader with other messages is a finding of its own.
+      if (own === null || subjectOf(own) === subject)
+        this.#misses.push({ subject, seq, isGone: own === null });
+      return;
+    }
+    const message = this.#stream.identify(foundInStore(last));
+    const isSame = message === held.get(seq);
+    if (subjectOf(last) !== subject || message === null || isSame !== (last.seq === seq))
+      this.#misses.push({ subject, seq });
+  }
+
+  /** The leader may remove a message later than the replica that was read, so its own store decides. */
+  async #askForEmptied(subject: string): Promise<void> {
+    const last = await this.#last(subject);
+    if (last === null) return;
+    const own = await this.#at(last.seq);
+    if (own !== null && subjectOf(own) === subject) return;
+    if ((await this.#last(subject))?.seq === last.seq)
+      this.#misses.push({ subject, seq: last.seq });
+  }
+
+  #last(subject: string): Promise<StoredMessage | null> {
+    return withRetries(() => this.#admin.lastMessage(this.#stream.name, subject));
+  }
+
+  #at(seq: number): Promise<StoredMessage | null> {
+    return withRetries(() => this.#admin.messageAt(this.#stream.name, seq));
+  }
 }

@@ -4,6 +4,7 @@
  * origin explain it only if they can have removed it before the mirror came to it.
  */
 import { countsBy, getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
+import { replicasOf } from './config.js';
 import type { Published } from './ledger.js';
 import { removalsOf, type Entry, type LimitPeriod, type Removal, type Stay } from './limits.js';
 import { goneAt, passedAt, seenHeld, windowOf } from './sightings.js';
@@ -66,6 +67,8 @@ export class Losses {
   readonly #markersUntilMs: ReadonlyMap<number, number>;
   /** Whether any subject can have exceeded its limit. */
   readonly #limitsSubjects: boolean;
+  /** Whether it has always had one replica, and no origin. */
+  readonly #isAlone: boolean;
   /** For each entry: whether the mirror may never have got it. */
   readonly #isOvertaken: readonly boolean[];
 
@@ -91,6 +94,9 @@ export class Losses {
     this.#limitsSubjects = history.periods.some(
       ({ facts }) => facts.maxPerSubject > 0 && most > facts.maxPerSubject,
     );
+    this.#isAlone =
+      history.origin === null &&
+      history.periods.every(({ facts }) => replicasOf(facts.config) === 1);
     this.#isOvertaken = overtaken(seqs, history, copies);
     const passedMs = history.origin === null ? [] : passedAt(seqs, history.watched.sightings);
     this.#awaitedMs = passedMs.map((atMs) => (atMs === Infinity ? 0 : atMs - SEEN_WITHIN_MS));
@@ -142,7 +148,12 @@ export class Losses {
     const own = (this.#watched.sightings.get(server) ?? []).flatMap((seen) =>
       seen.untilMs === undefined ? seen : [seen, { ...seen, atMs: seen.untilMs }],
     );
-    const counts = own.map((seen) => this.#lacking(seen));
+    let reached = 0;
+    const counts = own.map((seen) => {
+      // A mirror, or one of several replicas, may go back, and catch up again.
+      reached = Math.max(this.#isAlone ? reached : 0, seen.last);
+      return this.#lacking(seen, reached);
+    });
     let [gap, from]: [Gap | null, number] = [null, 0];
     for (const [at, { atMs }] of own.entries()) {
       if (counts[at] === 0) from = at + 1;
@@ -154,10 +165,12 @@ export class Losses {
     return gap;
   }
 
-  /** How many messages a report lacks, within its range and just below it. */
-  #lacking(seen: Sighting): number {
-    const { messages, last, atMs } = seen;
-    const { from, to } = windowOf(this.#seqs, messages === 0 ? { first: last + 1, last } : seen);
+  /** How many messages a report lacks, from just below its range up to that sequence. */
+  #lacking({ first, last, messages, atMs }: Sighting, upTo: number): number {
+    const { from, to } = windowOf(this.#seqs, {
+      first: messages === 0 ? last + 1 : first,
+      last: upTo,
+    });
     const isKept = (at: number): boolean =>
       this.removedMs(this.#seqs[at]!) > atMs && this.#isOvertaken[at] !== true;
     let start = from;

@@ -34,3 +34,21 @@ export function unevenMarkers(
     ];
   });
 }
+
+/**
+ * The markers that were given out under a sequence which no replica has reached.
+ *
+ * @param dueMs  the replicas have caught up since then
+ */
+export function inventedMarkers(
+  markers: TestedStream['markers'],
+  last: number,
+  dueMs: number,
+): Obstacle[] {
+  const beyond = [...markers].filter(
+    ([seq, { readMs = Infinity }]) => seq > last && readMs < dueMs,
+  );
+  return proven('changed', beyond, ([seq], amount) => {
+    return `it gave out ${counted(amount, 'delete marker')} beyond its last sequence, the first is ${grouped(seq)}`;
+  });
+}

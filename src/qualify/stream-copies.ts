@@ -12,9 +12,9 @@ import type { Entrances } from './entrances.js';
 import { excessIn, oversized } from './excess.js';
 import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
-import { unfoundSubjects } from './lookups.js';
+import { Lookups } from './lookups.js';
 import type { Copy } from './losses.js';
-import { unevenMarkers } from './markers.js';
+import { inventedMarkers, unevenMarkers } from './markers.js';
 import { miscount, misnumbered, misweighed, type ReportedCopy } from './misreports.js';
 import { readCopy } from './reading.js';
 import type { Recovery } from './recovery.js';
@@ -75,10 +75,11 @@ export class StreamCopies {
   async read(origin: Check | null, mayLag = false): Promise<Reading> {
     const readMs = Date.now();
     const { copies, failures } = await this.#copies(mayLag);
-    const unfound = await this.#unfound(copies).catch((error: unknown) => {
-      failures.push(`its subjects could not be read: ${toErrorData(error).message}`);
-      return [];
-    });
+    const lookups = new Lookups(this.#options.admin, this.#stream);
+    if (copies.length > 0 && this.#recovery.replicas.servers !== null)
+      await lookups.ask(copies[0]!.held).catch((error: unknown) => {
+        failures.push(`its subjects could not be read: ${toErrorData(error).message}`);
+      });
     const check: Check = () =>
       hasSources(this.#stream.config)
         ? this.#checkSources(copies)
@@ -86,12 +87,14 @@ export class StreamCopies {
     const checked = check();
     const { origin: input, ledger, hasMarkers } = this.#stream;
     const periods = this.#stream.periods(Date.now());
+    const { last } = this.#options.monitor.furthest(this.#stream.name);
     const weights = weightsIn(this.#stream);
     const miscounts = [
       ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers)),
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
       ...unevenMarkers(this.#stream, copies),
-      ...unfound,
+      ...(mayLag ? [] : inventedMarkers(this.#stream.markers, last, this.#recovery.beganMs)),
+      ...lookups.obstacles(checked.removedMs),
     ];
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
     const flaws = [
@@ -125,12 +128,6 @@ export class StreamCopies {
       }
     }
     return { copies, failures };
-  }
-
-  /** Errors: timeout, originRefused. */
-  async #unfound([copy]: readonly Copy[]): Promise<Obstacle[]> {
-    if (copy === undefined || this.#recovery.replicas.servers === null) return [];
-    return await unfoundSubjects(this.#options.admin, this.#stream, copy.held);
   }
 
   /** What the followers of a queue report. */

@@ -80,8 +80,11 @@ class CompareAndSet implements Client {
       ({ message, expected }) =>
         expected === REVISION_UNUSED || message.subject === this.#absentKey,
     );
+    const unstored = [...this.#read].flatMap(([message, seq]) =>
+      message.seq === null && seen.isAcknowledged(seq) ? seq : [],
+    );
     return [
-      ...proven('changed', this.#misread, (seq, amount) => {
+      ...proven('changed', [...this.#misread, ...unstored], (seq, amount) => {
         const what = `${counted(amount, 'read')} of a key with a value that it never had`;
         return `it answered ${what}, the first as revision ${grouped(seq)}`;
       }),

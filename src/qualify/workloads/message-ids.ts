@@ -142,6 +142,10 @@ class MessageIds implements Client {
   }
 
   #noteNamed({ attempts, named }: Id, { sentMs }: Published, seq: number): void {
+    const { ledger } = this.#context;
+    const open = attempts.filter((each) => each.seq === null && each.isRejected !== true);
+    // That answer acknowledges an unanswered attempt, if only one can be meant.
+    if (open.length === 1 && !ledger.acknowledged.has(seq)) ledger.acknowledge(open[0]!, seq);
     named.add(seq);
     const { acknowledgedMs = Infinity } = attempts.find((each) => each.seq === seq) ?? {};
     const sinceMs = sentMs - this.#lifeMs;

@@ -439,6 +439,20 @@ describe('a later repair hides nothing', () => {
     );
   });
 
+  it('but a replica of an interest stream may get its consumers late', () => {
+    const more = { watched: reports(lasting, 1, 8), periods: [period({ retention: 'interest' })] };
+    expect(textsOf(check(published, end, more))).toEqual([]);
+  });
+
+  it.each([
+    [1, ['n1 lacked 4 messages for 3 s']],
+    [3, []],
+  ])('one of %i replicas goes back', (replicas, texts) => {
+    const watched = seen([10, 1, 10], [11, 1, 6], [12, 1, 6], [14, 1, 6], [15, 1, 15]);
+    const periods = [period({ num_replicas: replicas })];
+    expect(textsOf(check(published, end, { watched, periods }))).toEqual(texts);
+  });
+
   it('nor does the end of a replica', () => {
     const sightings = new Map([['n3', reports(lasting, 1, 9).sightings.get('n1')!]]);
     const checked = check(published, end, { watched: { ...seen(), sightings } });

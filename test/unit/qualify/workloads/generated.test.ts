@@ -240,6 +240,16 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['keeps the id of a refusal', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
   ['swallows a new id', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
   ['keeps the id of a lost message', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
+  [
+    'reads what it has refused',
+    'changed',
+    { config: { max_msgs_per_subject: 1 }, workloads: ['compareAndSet'] },
+  ],
+  [
+    'does not store what it later calls a duplicate',
+    'lost',
+    { workloads: ['messageIds'], pauseMs: 1 },
+  ],
   ['names no sequence', 'misreported', { workloads: ['messageIds'], pauseMs: 1 }],
   ['knows ids by subject', 'duplicated', { workloads: ['messageIds'] }],
   ['forgets an old id', 'duplicated', { workloads: ['messageIds'] }],

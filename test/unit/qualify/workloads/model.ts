@@ -55,6 +55,8 @@ export class Model {
   readonly #unanswered = new Set<number>();
   /** The subjects that got a request since the faults. */
   readonly #written = new Set<string>();
+  /** By subject: the latest write with a wrong revision. */
+  readonly #refused = new Map<string, Message>();
   #last = 0;
   #deliveries = 0;
 
@@ -142,6 +144,13 @@ export class Model {
     const last = await this.#ask(() => this.#on(subject).at(-1));
     if (last === undefined) return null;
     const payload = this.#has('reads a wrong value') ? Buffer.from('other') : last.payload;
+    const unstored = this.#refused.get(subject);
+    if (unstored && !this.#unanswered.has(last.seq) && this.#has('reads what it has refused'))
+      return this.#asRead({ ...last, ...unstored });
+    return this.#asRead({ ...last, payload });
+  }
+
+  #asRead({ subject, payload, ...last }: Stored): StoredMessage {
     const headers = Buffer.from((last.headers as MsgHdrsImpl).encode());
     return { ...last, subject: Buffer.from(subject), headers, payload };
   }
@@ -245,6 +254,7 @@ export class Model {
           (/key\d$/.test(message.subject) && this.#has('takes the revision of a removed key'))
         : Number(expected) > this.#last && this.#has('takes a future revision');
     if (isStale && !this.#has('ignores revisions') && !isLax() && !isInvented()) {
+      this.#refused.set(message.subject, message);
       if (this.#has('stores what it refuses')) this.#store(message);
       if (!this.isLossy && this.#has('spends a sequence on a conflict')) this.#last++;
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
@@ -264,6 +274,10 @@ export class Model {
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : ttlMs);
     if (id !== '') this.#ids.set(id, { seq, subject: message.subject, atMs: Date.now() });
+    if (id === 'id-1' && this.#has('does not store what it later calls a duplicate')) {
+      this.messages.delete(seq);
+      return { error: { code: 503, err_code: 10_008 } };
+    }
     if (id !== '' && this.isLossy && this.#has('has two leaders'))
       return { error: { code: 409, err_code: API_ERROR.messageIdInFlight } };
     if (id !== '' && this.#has('calls a stored message a duplicate'))
