@@ -7,6 +7,7 @@ import { ARM_OPTIONS, TRIGGERS, type ArmOptions, type FaultPoint } from './fault
 import { FAULTS, leavesMessage, SERVICE_FAULTS } from './faults.js';
 
 const NAMES = ['service', 'stream', 'consumer', 'subject', 'dependency'] as const;
+const FLAGS = ['alone', 'amidMessages', 'sameInstance', 'dueAtStart', 'staysOpen'] as const;
 
 /** Errors: usage. */
 export function checkPoint(point: FaultPoint): void {
@@ -18,12 +19,10 @@ export function checkPoint(point: FaultPoint): void {
     'nth',
     'delay',
     'hold',
-    'alone',
     'exchange',
     'server',
     'response',
-    'amidMessages',
-    'sameInstance',
+    ...FLAGS,
   ]);
   const { fault, at, nth = 1, delay, hold = 1, exchange = 1, server } = point;
   checkChoice('arm: fault', fault, SERVICE_FAULTS);
@@ -33,7 +32,7 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
-  for (const key of ['alone', 'amidMessages', 'sameInstance'] as const) {
+  for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');
   }
@@ -48,6 +47,10 @@ export function checkPoint(point: FaultPoint): void {
       'arm',
       'sameInstance needs a kill before the end of a handler, and alone: true',
     );
+  if (point.dueAtStart === true && fault !== 'killBeforeAck')
+    throw ruleError('arm', "dueAtStart needs fault: 'killBeforeAck'");
+  if (point.staysOpen === true && fault !== 'losePublishAck')
+    throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }

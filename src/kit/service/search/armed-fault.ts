@@ -101,7 +101,7 @@ export class ArmedFault {
       ),
     );
     this.#help = new Help({
-      fault: point.fault,
+      point,
       options,
       target,
       recovery: this.recovery,
@@ -301,6 +301,7 @@ export class ArmedFault {
         triggeredMs,
         lagMs,
         handOver,
+        helpNow: () => this.#help.beginEarly(),
       };
       if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help.begin();
       const passing = this.#fault.frame?.passes === true ? step : null;
@@ -333,7 +334,7 @@ export class ArmedFault {
 
   async #handOver(on: Injection): Promise<void> {
     if (siblingsOf(on.service, on.services).length === 0) return;
-    this.#help.handOver();
+    on.helpNow();
     await shareTheRest(on, () => false);
   }
 

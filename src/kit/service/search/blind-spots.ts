@@ -24,6 +24,15 @@ export function missingProcess({ name, isFunction = false }: KnownService): stri
     : [];
 }
 
+/** Only after a kill does a search choose which instance gets a message. */
+export function otherInstances({ name, hasSiblings }: KnownService): string[] {
+  return hasSiblings
+    ? [
+        `each receiver of a message after a fault other than a kill, and work during a start of ${name} (search with one instance too)`,
+      ]
+    : [];
+}
+
 /** The watches and consumers that got no message, in words. */
 export function unusedSources({ name, silentSources }: KnownService): string[] {
   const sources = [...new Set(silentSources.map(siteText))];

@@ -26,6 +26,8 @@ export interface RedeliveryRules {
   readonly slowestHandlerMs: number | null;
   /** Whether a handler that has failed may still report progress. That takes long to rule out. */
   readonly awaitsReports: boolean;
+  /** Whether messages that were not delivered yet go first. */
+  readonly letsNewerPass: boolean;
   /** Whether a consumer of this stream has to do without help for now. */
   readonly isOnItsOwn: (stream: string, isCumulative: boolean) => boolean;
   /** Told why a message keeps its wait; null: none does. */
@@ -39,7 +41,7 @@ export interface RedeliveryRules {
  */
 export async function redeliverEarly(
   { parts: { client, traffic, signal, defaultWithin }, services }: FaultTarget,
-  { slowestHandlerMs, awaitsReports, isOnItsOwn, onWait }: RedeliveryRules,
+  { slowestHandlerMs, awaitsReports, letsNewerPass, isOnItsOwn, onWait }: RedeliveryRules,
 ): Promise<void> {
   const positions = new Map<string, string>();
   const askedMs = new Map<string, number>();
@@ -57,8 +59,8 @@ export async function redeliverEarly(
       // The ack of a later message would cover the pending ones, so they have to come first.
       const isCumulative = config['ack_policy'] === 'all';
       if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
-      if (!isCumulative && hasNewerToDeliver(info) && Date.now() < fromMs + NEWER_FIRST_MS)
-        continue;
+      const isOvertaken = letsNewerPass && !isCumulative && hasNewerToDeliver(info);
+      if (isOvertaken && Date.now() < fromMs + NEWER_FIRST_MS) continue;
       const times = onWait && (await timeLimitsOf(stream, traffic, admin));
       const withinMs = parsePositiveDuration('within', defaultWithin());
       const record = traffic.stream(stream).consumer(name);

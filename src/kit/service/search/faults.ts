@@ -6,6 +6,7 @@ import type { ExchangePart } from '../outside/exchanges.js';
 import * as connection from './effects/connection.js';
 import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
+import { endedBeforeTheAck, killUntilDue } from './effects/due-at-start.js';
 import { handedOver, killAndHandOver } from './effects/hand-over.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
@@ -15,7 +16,7 @@ import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
 import { atExchanges, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
-import { atFrames } from './frame-points.js';
+import { alsoDueAtStart, atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
 import {
   FROM_THE_START,
@@ -26,7 +27,7 @@ import {
 } from './handler-points.js';
 import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
-import { withEachResponse } from './refusal-points.js';
+import { alsoOnOpenConnection, withEachResponse } from './refusal-points.js';
 import { alsoAmidMessages, amidLameDuck } from './shutdown-points.js';
 import * as work from './work-points.js';
 
@@ -120,7 +121,17 @@ function lose(at: 'ack' | 'term', frame: string, finds: string): SearchFault {
 
 /** @internal */
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
-  killBeforeAck: killBefore('ack', 'ack', 'A redelivery is counted twice.'),
+  killBeforeAck: row({
+    frame: { at: 'ack', passes: false },
+    hits: 'process',
+    points: alsoDueAtStart(atFrames('ack', { tries: 1, edge: 'first' })),
+    effect: killUntilDue,
+    proof: endedBeforeTheAck,
+    happens:
+      'The service is killed, and its ack is lost. In one more trial for each consumer (`due at its start`), the message is due again before the service starts.',
+    shows: 'Its connections closed.',
+    finds: 'A redelivery is counted twice.',
+  }),
   killAfterAck: killAfter('ack', 'ack', 3, 'It acknowledges before it writes.'),
   killBeforeTerm: killBefore('term', 'term', 'A dead letter is written twice.'),
   killAfterTerm: killAfter(
@@ -159,12 +170,14 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   losePublishAck: row({
     frame: { at: 'publishAck', passes: false },
     hits: 'publish',
-    points: atFrames('publishAck', { tries: 1 }),
+    points: alsoOnOpenConnection(atFrames('publishAck', { tries: 1 })),
     disconnects: true,
-    effect: connection.breakConnections,
-    proof: connection.brokeWithTheFrame,
-    happens: 'A stream stores a message, and the connection breaks before the response arrives.',
-    shows: 'The connection was reset at that frame.',
+    effect: connection.loseResponse,
+    proof: connection.lostTheResponse,
+    happens:
+      'A stream stores a message, and the connection breaks before the response arrives. ' +
+      'If the publish is for a message that comes again, a second trial (`open connection`) loses only the response.',
+    shows: 'The connection was reset at that frame, or the response was withheld.',
     finds: 'It retries without a message id.',
   }),
   refusePublish: row({

@@ -3,9 +3,9 @@ import { matches } from '../../../verify/selection.js';
 import { INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
-import { absent, HIDDEN, placeIn, type PointFinder } from './goal.js';
+import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
-import { sitesIn } from './sites.js';
+import { groupBy, sitesIn } from './sites.js';
 
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
@@ -61,6 +61,27 @@ export function atFrames(
     if (goals.length > 0) return goals;
     if (baseline.isOpaque) return HIDDEN;
     return absent(toStream ? 'no service published to a stream' : NO_FRAMES[trigger]!);
+  };
+}
+
+/** A service may take messages before it has loaded its state. Another instance would get them first. */
+export function alsoDueAtStart(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    const { baseline, options } = setting;
+    const mayHelp = options.redelivery !== 'ackWait' && options.recoverWithin === undefined;
+    if ('cause' in goals || !mayHelp) return goals;
+    const single = baseline.services.filter(({ hasSiblings }) => !hasSiblings);
+    const own = goals.filter(({ points }) =>
+      single.some(({ name }) => name === points[0]!.service),
+    );
+    const bySource = groupBy(own, ({ points: [point] }) =>
+      JSON.stringify([point!.service, point!.stream, point!.consumer]),
+    );
+    const firsts = Array.from(bySource.values(), ([goal]) => ({
+      points: goal!.points.slice(0, 1),
+    }));
+    return [...goals, ...goalsWith({ dueAtStart: true }, firsts)];
   };
 }
 

@@ -58,6 +58,14 @@ export function placeIn(count: number, round: number): number {
   return Math.min(last, Math.min(NTH_MAX, Math.ceil(count / 3)) + round);
 }
 
+/** The same goals, with more fields in each point. */
+export function goalsWith(fields: Point, goals: readonly Goal[]): Goal[] {
+  return goals.map((goal) => ({
+    ...goal,
+    points: goal.points.map((point) => ({ ...point, ...fields })),
+  }));
+}
+
 export function absent(reason: string): Absence {
   return { cause: 'notApplicable', reason };
 }

@@ -2,7 +2,7 @@
 import { parsePositiveDuration } from '../../../base/units.js';
 import type { Circumstances } from './circumstances.js';
 import { redeliverEarly } from './early-redelivery.js';
-import type { ArmOptions, ServiceFault } from './fault-point.js';
+import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { isOutage } from './faults.js';
 import type { FaultTarget } from './injection.js';
 import type { Recovery } from './recovery.js';
@@ -12,7 +12,7 @@ const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
 
 /** @internal */
 export interface Helped {
-  readonly fault: ServiceFault;
+  readonly point: FaultPoint;
   readonly options: ArmOptions;
   readonly target: FaultTarget;
   readonly recovery: Recovery;
@@ -25,7 +25,7 @@ export interface Helped {
 export class Help {
   readonly #helped: Helped;
   #hasBegun = false;
-  #isHandingOver = false;
+  #isEarly = false;
 
   constructor(helped: Helped) {
     this.#helped = helped;
@@ -39,40 +39,42 @@ export class Help {
 
   /** With `AckAll`, help begins with the fault. The ack of a held message would cover the lost one. */
   get needsRedeliveryFirst(): boolean {
-    return this.#helped.fault === 'killBeforeAck' && this.#hasBegun && this.limitMs === 0;
+    return this.#helped.point.fault === 'killBeforeAck' && this.#hasBegun && this.limitMs === 0;
   }
 
   /** Begins to redeliver early, unless it has begun. */
   begin(): void {
-    const { fault, options, target, circumstances, slowestHandlerMs } = this.#helped;
+    const { point, options, target, circumstances, slowestHandlerMs } = this.#helped;
     const { redelivery } = options;
     if (redelivery === 'ackWait' || this.#hasBegun) return;
     this.#hasBegun = true;
     void redeliverEarly(target, {
       slowestHandlerMs,
-      awaitsReports: redelivery !== 'early' && fault === 'dependencyOutage',
+      awaitsReports: redelivery !== 'early' && point.fault === 'dependencyOutage',
+      letsNewerPass: point.dueAtStart !== true,
       isOnItsOwn: (stream, isCumulative) => this.#isOnItsOwn(stream, isCumulative),
       onWait: redelivery === 'early' ? null : (reason) => void (circumstances.remark = reason),
     });
   }
 
-  /** Helps before the fault is over, so that other instances get what a process has left. */
-  handOver(): void {
-    this.#isHandingOver = true;
+  /** Helps before the fault is over, while the process that had the messages is down. */
+  beginEarly(): void {
+    this.#isEarly = true;
     this.begin();
   }
 
   #isOnItsOwn(stream: string, isCumulative: boolean): boolean {
     const { endedMs, workedMs, idleSources } = this.#helped.recovery;
     if (isCumulative && this.#letsLaterWorkPass) return true;
-    if (this.limitMs === 0) return endedMs === Infinity && !isCumulative && !this.#isHandingOver;
+    if (this.limitMs === 0) return endedMs === Infinity && !isCumulative && !this.#isEarly;
     const isDue = workedMs === null || idleSources.includes(stream);
     return isDue && Date.now() <= endedMs + this.limitMs;
   }
 
   /** Without help, the ack of a later message covers those that a fault has left. `killBeforeAck` needs the redelivery. */
   get #letsLaterWorkPass(): boolean {
-    const { fault, recovery, slowestHandlerMs } = this.#helped;
+    const { point, recovery, slowestHandlerMs } = this.#helped;
+    const { fault } = point;
     const withinMs = OVERTAKEN_WITHIN_MS[isOutage(fault) ? 'outage' : 'other'];
     const untilMs = recovery.endedMs + withinMs + (slowestHandlerMs ?? 0);
     return fault !== 'killBeforeAck' && recovery.workedMs === null && Date.now() < untilMs;

@@ -44,6 +44,8 @@ export interface Injection extends FaultTarget, Hit {
   readonly lagMs: number;
   readonly gate: Gate;
   readonly recovery: Recovery;
+  /** Begins to redeliver early although the fault is not over. */
+  readonly helpNow: () => void;
   /** Gives what an ended process has left to its siblings, and waits for them; null: they need not take it. */
   readonly handOver: (() => Promise<void>) | null;
 }

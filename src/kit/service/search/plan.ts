@@ -9,7 +9,7 @@ import {
   type ServiceFault,
 } from './fault-point.js';
 import { FAULTS, isOutage, leavesMessage } from './faults.js';
-import type { Goal } from './goal.js';
+import { goalsWith, type Goal } from './goal.js';
 import { withHold } from './holds.js';
 import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
@@ -54,7 +54,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
         const point = given.hold === undefined ? withHold(given, baseline) : given;
         const isAlone = options.needsLaterWork && hasSiblings(point, baseline);
         rounds.push({
-          round: isSlow(fault) || isLongRefusal(point) ? Number.MAX_SAFE_INTEGER : round,
+          round: isSlow(fault) || awaitsTimeOut(point) ? Number.MAX_SAFE_INTEGER : round,
           point: isAlone ? { ...point, alone: true } : point,
           goal,
         });
@@ -97,18 +97,21 @@ function atSameInstance(
   baseline: Baseline,
   { needsLaterWork, arm }: PlanOptions,
 ): Goal[] {
-  const points = goal.points.filter((where) => hasSiblings({ fault, ...where }, baseline));
   // With `recoverWithin`, every trial goes that way.
-  if (!leavesMessage(fault) || !needsLaterWork || arm.recoverWithin !== undefined) return [];
-  return points.length === 0
-    ? []
-    : [{ ...goal, points: points.map((each) => ({ ...each, sameInstance: true })) }];
+  const isNeeded = leavesMessage(fault) && needsLaterWork && arm.recoverWithin === undefined;
+  return isNeeded && hasSiblings({ fault, ...goal.points[0] }, baseline)
+    ? goalsWith({ sameInstance: true }, [goal])
+    : [];
 }
 
 /** Two goals can share a point, and a short handler has few moments. Exchanges at one place may differ in shape. */
 function withoutRepeats(trials: readonly PlannedTrial[]): PlannedTrial[] {
   const alike = groupBy(trials, ({ point, goal }) => JSON.stringify([pointKey(point), goal.shape]));
   return Array.from(alike.values(), ([first]) => ({ point: first!.point, goal: first!.goal }));
+}
+
+function awaitsTimeOut(point: FaultPoint): boolean {
+  return isLongRefusal(point) || point.staysOpen === true;
 }
 
 export function isSlow(fault: ServiceFault): boolean {

@@ -40,6 +40,8 @@ export function pointText(point: FaultPoint): string {
     server && `${server} server`,
     point.amidMessages === true && 'amid messages',
     point.sameInstance === true && 'same instance',
+    point.dueAtStart === true && 'due at its start',
+    point.staysOpen === true && 'open connection',
   ];
   return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }

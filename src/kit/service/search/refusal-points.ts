@@ -1,7 +1,7 @@
-/** The ways in which a stream refuses a publish. A client reports each one differently. */
+/** The ways in which a stream refuses a publish or leaves it unanswered. A client reports each one differently. */
 import { listed } from '../../../base/text.js';
 import type { Baseline } from './baseline.js';
-import type { Goal, Point, PointFinder } from './goal.js';
+import { goalsWith, type PointFinder } from './goal.js';
 import type { PlannedTrial } from './plan.js';
 import { isFollowedInHandler, isOnlyForRepeated } from './publish-sites.js';
 import { siteText } from './sites.js';
@@ -20,18 +20,28 @@ export function withEachResponse(find: PointFinder): PointFinder {
     );
     return [
       ...goals,
-      ...goalsWith('error', goals),
+      ...goalsWith({ response: 'error' }, goals),
       ...goalsWith(
-        'electionEnds',
+        { response: 'electionEnds' },
         followed.filter((goal) => !long.includes(goal)),
       ),
       ...goalsWith(
-        'longElection',
+        { response: 'longElection' },
         followed.filter((goal) => long.includes(goal)),
       ),
-      ...goalsWith('noLeader', long),
-      ...goalsWith('noQuorum', long),
+      ...goalsWith({ response: 'noLeader' }, long),
+      ...goalsWith({ response: 'noQuorum' }, long),
     ];
+  };
+}
+
+/** A client reports a time-out differently from a broken connection. */
+export function alsoOnOpenConnection(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    const long = goals.filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline));
+    return [...goals, ...goalsWith({ staysOpen: true }, long)];
   };
 }
 
@@ -44,11 +54,4 @@ export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baselin
   return short.length === 0
     ? []
     : [`a refusal of more than 1 s on ${sites}, for a NATS request or outside a handler`];
-}
-
-function goalsWith(response: NonNullable<Point['response']>, goals: readonly Goal[]): Goal[] {
-  return goals.map((goal) => ({
-    ...goal,
-    points: goal.points.map((point) => ({ ...point, response })),
-  }));
 }

@@ -74,7 +74,10 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       says: 'audit',
     },
   ],
-  losePublishAck: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
+  losePublishAck: [
+    { mistake: 'publishes without an id', checks: 'results', says: LOST },
+    { mistake: 'takes a new id after a time-out', checks: 'results', says: 'staysOpen: true' },
+  ],
   refusePublish: [
     { mistake: 'does not wait', checks: 'results', says: 'no stream takes it' },
     { mistake: 'ignores error responses', checks: 'results', says: "response: 'error'" },
@@ -290,6 +293,16 @@ onServers('the faults of the search', () => {
       const options = { ...searches.onOneServer(), natsOptions: { servers: 3 } };
       await expect(withNats(pinned, options)).rejects.toThrow('no pull request waiting');
     });
+
+    it('a message that is due at a start comes before the newer ones', () =>
+      withNats(async ({ nats }) => {
+        nats.arm({ fault: 'killBeforeAck', nth: 1, hold: 0, dueAtStart: true });
+        await testOf({ mistake: '', consumer: { max_ack_pending: 2 } })({ nats });
+        const { steps } = nats.parts.traffic;
+        const later = steps.slice(steps.findIndex(({ isLost }) => isLost));
+        const first = later.find(({ kind, isLost }) => kind === 'delivery' && !isLost);
+        expect([first?.attempt, nats.armed!.proof.notTested]).toEqual([2, []]);
+      }, searches.onOneServer()));
 
     const whileDown = (given: Omit<Case, 'says'>): Promise<Proof> => {
       let proof: Proof;

@@ -4,7 +4,7 @@ import { counted, duration } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
 import { matches } from '../../../../verify/selection.js';
 import type { Refusal as Rule } from '../../proxy/client-observer.js';
-import type { Step } from '../../proxy/traffic.js';
+import type { Step, TimedStep } from '../../proxy/traffic.js';
 import { isLongRefusal } from '../fault-point.js';
 import {
   asHarness,
@@ -56,6 +56,28 @@ export function brokeWithTheFrame({ broken }: Break): Proof {
   return broken > 0
     ? proved('the frame was lost, and the connection broke')
     : missed('noEffect', 'no connection broke');
+}
+
+/**
+ * The proxy withholds the response. A stream's leader can crash after it has stored a message.
+ *
+ * @internal
+ */
+export function loseResponse(on: Injection): Promise<Break> {
+  const { point, service, parts } = on;
+  if (point.staysOpen !== true) return breakConnections(on);
+  parts.faults.add({ fault: 'lost response', on: service.name }, parts.traffic.lastAcked);
+  return Promise.resolve({ endedMs: Date.now(), broken: 0 });
+}
+
+/** @internal */
+export function lostTheResponse(seen: Break, { point, step, parts }: Injection): Proof {
+  if (point.staysOpen !== true) return brokeWithTheFrame(seen);
+  const isWithheld = ({ kind, label, isLost }: TimedStep): boolean =>
+    isLost && kind === 'publishAck' && label === step!.label;
+  return parts.traffic.steps.some(isWithheld)
+    ? proved('the response was lost, with the connection open')
+    : missed('noEffect', 'no response was lost');
 }
 
 /** @internal */

@@ -10,3 +10,13 @@ it.each([{ fault: 'randomKill' }, { hold: undefined }, { amidMessages: 'yes' }])
     expect(() => checkPoint({ ...POINT, ...change } as never)).toThrow('amidMessages');
   },
 );
+
+it.each([
+  ['sameInstance', { fault: 'randomKill', alone: true }, { fault: 'randomKill' }],
+  ['sameInstance', { fault: 'killBeforeAck', alone: true }, { fault: 'killAfterAck', alone: true }],
+  ['dueAtStart', { fault: 'killBeforeAck' }, { fault: 'randomKill' }],
+  ['staysOpen', { fault: 'losePublishAck' }, { fault: 'losePublish' }],
+] as const)('%s fits %o, and not %o', (flag, fitting, other) => {
+  expect(() => checkPoint({ ...fitting, [flag]: true })).not.toThrow();
+  expect(() => checkPoint({ ...other, [flag]: true })).toThrow(flag);
+});

@@ -98,6 +98,7 @@ it.each([
   await redeliverEarly({ parts, services: [] } as never, {
     slowestHandlerMs: 0,
     awaitsReports: false,
+    letsNewerPass: true,
     isOnItsOwn: () => false,
     onWait: null,
   });

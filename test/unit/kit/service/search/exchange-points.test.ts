@@ -266,3 +266,19 @@ it('a goodbye has no response to lose, and a response in parts is named', () => 
     'a fault after the first part of a response to shop from db',
   ]);
 });
+
+it('the polls of any instance get one point', () => {
+  const handlers = trialOf([50], 10_000, createPrng(1)).filter(({ nth }) => nth > 0);
+  const polls = onConnection([2_000, 2_100, 2_200].map((atMs) => [atMs, 900, 0] as const));
+  const pointsWith = (...pollers: string[]): number => {
+    const all = pollers.flatMap((service) => polls.map((each) => ({ ...each, service })));
+    const setting = {
+      baseline: baselineOf([...handlers, ...all]),
+      options: {},
+      prng: createPrng(1),
+    };
+    return (atExchanges('request')(setting) as Goal[]).filter(({ shape }) => shape?.bytes === 900)
+      .length;
+  };
+  expect([pointsWith(), pointsWith('shop-2'), pointsWith('shop-2', 'shop-3')]).toEqual([0, 1, 1]);
+});

@@ -419,9 +419,38 @@ it('kills also meet the first and the last ack, unless a recovery has to follow'
   const baseline = baselineOf(work([20, 20], 'serial', () => 0));
   const places = (fault: ServiceFault, arm = {}): unknown[] =>
     planSearch(baseline, { ...optionsOf(fault), arm }).trials.map(({ point }) => point.nth);
-  expect(places('killBeforeAck')).toEqual([3, 1]);
+  expect(places('killBeforeAck', { redelivery: 'ackWait' })).toEqual([3, 1]);
   expect(places('killAfterAck')).toEqual([3, 4, 5, 10]);
   expect(places('killAfterAck', { recoverWithin: '5s' })).toEqual([3, 4, 5]);
+});
+
+it.each<[ServiceFault, boolean, object, (keyof FaultPoint)[]]>([
+  ['killBeforeAck', false, {}, ['dueAtStart']],
+  ['killBeforeAck', true, {}, ['sameInstance']],
+  ['killBeforeAck', true, { recoverWithin: '5s' }, []],
+  ['killBeforeAck', false, { recoverWithin: '5s' }, []],
+  ['randomKill', true, {}, ['sameInstance']],
+  ['killAfterAck', true, {}, []],
+])('%s, with siblings: %s, and %j has further trials with %j', (fault, hasSiblings, arm, flags) => {
+  const baseline = baselineOf(
+    work([20, 20], 'serial', () => 0),
+    { hasSiblings },
+  );
+  const { trials } = planSearch(baseline, { ...optionsOf(fault), arm });
+  const used = (['dueAtStart', 'sameInstance'] as const).filter((flag) =>
+    trials.some(({ point }) => point[flag]),
+  );
+  expect(used).toEqual(flags);
+});
+
+it.each([
+  [10, true],
+  [4, undefined],
+])('of %i messages, one follows a lame-duck notice: %s', (length, amidMessages) => {
+  const baseline = baselineOf(work([20, 20], 'serial', () => 0).slice(0, length));
+  expect(pointsOf(baseline, 'rollingRestart').map((each) => each.amidMessages)).toEqual([
+    amidMessages,
+  ]);
 });
 
 it('an instance with siblings has to work again after every fault', () => {
