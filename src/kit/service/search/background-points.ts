@@ -1,4 +1,5 @@
 /** The points at the exchanges that no typical message needs, from the trial without pacing. */
+import { pushAll } from '../../../base/collections.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { fits, indexesOf, type Shape } from './exchange-shapes.js';
 import type { Goal, Point } from './goal.js';
@@ -37,8 +38,14 @@ export function backgroundGoals(
   return samplesOf(exchanges).flatMap((own) => {
     const sized = bySize(own, { ...paced, known });
     const worded = byWording(own, [...struck, ...sized.map(({ at }) => own[at]!)]);
-    known.push(...sized.map(({ shape }) => shape));
-    struck.push(...[...sized, ...worded].map(({ at }) => own[at]!));
+    pushAll(
+      known,
+      sized.map(({ shape }) => shape),
+    );
+    pushAll(
+      struck,
+      [...sized, ...worded].map(({ at }) => own[at]!),
+    );
     return [...sized, ...worded]
       .flatMap((choice) => [choice, ...withOtherResponse(own, choice)])
       .map((choice) => ({ ...goalOf(choice, where), ...wordedOf(own, choice) }));

@@ -144,7 +144,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     {
       mistake: 'skips work after a lame-duck notice',
       servers: 3,
-      ids: [...'abcdefgh'],
+      ids: [...IDS, 'e', 'f', 'g', 'h'],
       says: 'amidMessages: true',
     },
     { mistake: 'knows one server', servers: 3, says: 'but no other server' },
