@@ -6,7 +6,7 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { subjectOf } from '../nats/jetstream/batches.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { Checked } from './check.js';
-import { foundInStore } from './ledger.js';
+import { foundInStore, type Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
@@ -35,7 +35,7 @@ export class Lookups {
     this.#stream = stream;
   }
 
-  /** Errors: timeout, originRefused. @param held  what a replica has just given back */
+  /** Errors: timeout, originRefused. @param held  what its leader has just given back */
   async ask(held: Copy['held']): Promise<void> {
     const { ledger, subjectOf: storedAs } = this.#stream;
     const lasts = new Map<string, number>();
@@ -45,9 +45,11 @@ export class Lookups {
     }
     const sent = new Set(ledger.messages.flatMap((message) => storedAs(message) ?? []));
     const emptied = [...sent].filter((subject) => !lasts.has(subject));
+    const seqs = new Map(Array.from(held, ([seq, message]) => [message, seq]));
     for (const [subject, seq] of spread([...lasts], SUBJECTS_MAX))
-      await this.#askForHeld(subject, seq, held);
-    for (const subject of spread(emptied, SUBJECTS_MAX)) await this.#askForEmptied(subject);
+      await this.#askForHeld(subject, seq, seqs);
+    for (const subject of spread(emptied, SUBJECTS_MAX))
+      await this.#confirm(subject, await this.#last(subject));
   }
 
   /** @param removedMs  as it is known after the requests */
@@ -59,7 +61,11 @@ export class Lookups {
     }).map((each) => ({ ...each, parts: ['subjects'] }));
   }
 
-  async #askForHeld(subject: string, seq: number, held: Copy['held']): Promise<void> {
+  async #askForHeld(
+    subject: string,
+    seq: number,
+    seqs: ReadonlyMap<Published | null | undefined, number>,
+  ): Promise<void> {
     const last = await this.#last(subject);
     if (last === null || last.seq < seq) {
       const own = await this.#at(seq);
@@ -69,14 +75,14 @@ export class Lookups {
       return;
     }
     const message = this.#stream.identify(foundInStore(last));
-    const isSame = message === held.get(seq);
-    if (subjectOf(last) !== subject || message === null || isSame !== (last.seq === seq))
+    const isInPlace = seqs.get(message) === (last.seq === seq ? seq : undefined);
+    if (subjectOf(last) !== subject || message === null || !isInPlace)
       this.#misses.push({ subject, seq });
+    else if (last.seq > seq) await this.#confirm(subject, last);
   }
 
-  /** The leader may remove a message later than the replica that was read, so its own store decides. */
-  async #askForEmptied(subject: string): Promise<void> {
-    const last = await this.#last(subject);
+  /** A message that the reading did not show may have come since, and then it is found by its sequence too. */
+  async #confirm(subject: string, last: StoredMessage | null): Promise<void> {
     if (last === null) return;
     const own = await this.#at(last.seq);
     if (own !== null && subjectOf(own) === subject) return;

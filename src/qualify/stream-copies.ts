@@ -76,8 +76,10 @@ export class StreamCopies {
     const readMs = Date.now();
     const { copies, failures } = await this.#copies(mayLag);
     const lookups = new Lookups(this.#options.admin, this.#stream);
-    if (copies.length > 0 && this.#recovery.replicas.servers !== null)
-      await lookups.ask(copies[0]!.held).catch((error: unknown) => {
+    const leader = this.#options.monitor.leaderOf(this.#stream.name);
+    const asked = copies.find(({ server }) => server === leader) ?? copies[0];
+    if (asked !== undefined && this.#recovery.replicas.servers !== null)
+      await lookups.ask(asked.held).catch((error: unknown) => {
         failures.push(`its subjects could not be read: ${toErrorData(error).message}`);
       });
     const check: Check = () =>

@@ -80,13 +80,22 @@ class CompareAndSet implements Client {
       ({ message, expected }) =>
         expected === REVISION_UNUSED || message.subject === this.#absentKey,
     );
-    const unstored = [...this.#read].flatMap(([message, seq]) =>
-      message.seq === null && seen.isAcknowledged(seq) ? seq : [],
-    );
+    const replaced = (isRejected: boolean): number[] =>
+      [...this.#read].flatMap(([message, seq]) =>
+        message.seq === null &&
+        seen.isAcknowledged(seq) &&
+        isRejected === (message.isRejected ?? false)
+          ? seq
+          : [],
+      );
     return [
-      ...proven('changed', [...this.#misread, ...unstored], (seq, amount) => {
+      ...proven('changed', [...this.#misread, ...replaced(true)], (seq, amount) => {
         const what = `${counted(amount, 'read')} of a key with a value that it never had`;
         return `it answered ${what}, the first as revision ${grouped(seq)}`;
+      }),
+      ...proven('diverged', replaced(false), (seq, amount) => {
+        const what = `${counted(amount, 'unanswered write')} under the revision of another`;
+        return `its reads gave ${what}, the first as ${grouped(seq)}`;
       }),
       ...proven('overwritten', invented, ({ seq, expected }, amount) => {
         const example = `${grouped(seq)} expected ${grouped(expected)}`;

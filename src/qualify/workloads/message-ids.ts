@@ -143,9 +143,10 @@ class MessageIds implements Client {
 
   #noteNamed({ attempts, named }: Id, { sentMs }: Published, seq: number): void {
     const { ledger } = this.#context;
-    const open = attempts.filter((each) => each.seq === null && each.isRejected !== true);
+    const [only, ...others] = attempts.slice(0, -1).filter((each) => each.seq === null);
     // That answer acknowledges an unanswered attempt, if only one can be meant.
-    if (open.length === 1 && !ledger.acknowledged.has(seq)) ledger.acknowledge(open[0]!, seq);
+    const isMeant = only !== undefined && only.isRejected !== true && others.length === 0;
+    if (isMeant && !ledger.acknowledged.has(seq)) ledger.acknowledge(only, seq);
     named.add(seq);
     const { acknowledgedMs = Infinity } = attempts.find((each) => each.seq === seq) ?? {};
     const sinceMs = sentMs - this.#lifeMs;

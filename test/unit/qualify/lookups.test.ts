@@ -35,7 +35,9 @@ async function countOf(
 
 it.each([
   ['its last message', stored(2), stored(2), 0],
-  ['a later one', stored(3), null, 0],
+  ['a later one', stored(3), stored(3), 0],
+  ['a later one that is removed', stored(3), null, 1],
+  ['an earlier payload under a later sequence', stored(3, 1), stored(3), 1],
   ['none, from a leader with other messages', null, stored(2, 2, 'b'), 0],
   ['none', null, stored(2), 1],
   ['none, nor does one by sequence', null, null, 1],

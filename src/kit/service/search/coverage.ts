@@ -18,6 +18,7 @@ import {
   unansweredDeliveries,
   unusedSources,
 } from './blind-spots.js';
+import { AFTER_NOTICE } from './effects/rolling-restart.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
@@ -155,6 +156,11 @@ export class Coverage {
       ...shortWindows(this.#baseline),
       ...excusesOf(this.#unproved.filter(isExcused)),
       ...this.#situations(),
+      ...(this.#plan?.trials.some(
+        ({ point }) => point.fault === 'rollingRestart' && !point.amidMessages,
+      )
+        ? [AFTER_NOTICE]
+        : []),
       ...this.#withoutLaterWork(),
       ...this.#kindsWithoutLaterWork(),
       ...this.#kindsSentTooEarly(),

@@ -128,7 +128,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: killUntilDue,
     proof: endedBeforeTheAck,
     happens:
-      'The service is killed, and its ack is lost. In one more trial for each consumer (`due at its start`), the message is due again before the service starts.',
+      'The service is killed, and its ack is lost. In one more trial for each consumer (`due at its start`), the message is due again before the service starts. That needs a single instance, and early redeliveries without `recoverWithin`.',
     shows: 'Its connections closed.',
     finds: 'A redelivery is counted twice.',
   }),
@@ -176,7 +176,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: connection.lostTheResponse,
     happens:
       'A stream stores a message, and the connection breaks before the response arrives. ' +
-      'If the publish is for a message that comes again, a second trial (`open connection`) loses only the response.',
+      'If the publish is for a message that comes again, and without `recoverWithin`, a second trial (`open connection`) loses only the response.',
     shows: 'The connection was reset at that frame, or the response was withheld.',
     finds: 'It retries without a message id.',
   }),
@@ -339,7 +339,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: workedElsewhere,
     happens:
       'Each server in turn enters lame-duck mode and starts again, ' +
-      '[also as another version](#a-rolling-upgrade). If the test has one to spare, a message arrives after the first notice.',
+      '[also as another version](#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, it arrives after the first notice.',
     shows: 'The service moved, and finished a message while its server stayed away.',
     finds: 'It does not move to another server.',
   }),

@@ -39,7 +39,12 @@ export class Help {
 
   /** With `AckAll`, help begins with the fault. The ack of a held message would cover the lost one. */
   get needsRedeliveryFirst(): boolean {
-    return this.#helped.point.fault === 'killBeforeAck' && this.#hasBegun && this.limitMs === 0;
+    return (
+      this.#helped.point.fault === 'killBeforeAck' &&
+      this.#hasBegun &&
+      !this.#isEarly &&
+      this.limitMs === 0
+    );
   }
 
   /** Begins to redeliver early, unless it has begun. */

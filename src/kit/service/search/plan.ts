@@ -8,7 +8,7 @@ import {
   type FaultPoint,
   type ServiceFault,
 } from './fault-point.js';
-import { FAULTS, isOutage, leavesMessage } from './faults.js';
+import { FAULTS, isOutage, isOutsideHandlers, leavesMessage } from './faults.js';
 import { goalsWith, type Goal } from './goal.js';
 import { withHold } from './holds.js';
 import { pointKey } from './point-text.js';
@@ -99,7 +99,8 @@ function atSameInstance(
 ): Goal[] {
   // With `recoverWithin`, every trial goes that way.
   const isNeeded = leavesMessage(fault) && needsLaterWork && arm.recoverWithin === undefined;
-  return isNeeded && hasSiblings({ fault, ...goal.points[0] }, baseline)
+  const point = { fault, ...goal.points[0] };
+  return isNeeded && hasSiblings(point, baseline) && !isOutsideHandlers(point)
     ? goalsWith({ sameInstance: true }, [goal])
     : [];
 }

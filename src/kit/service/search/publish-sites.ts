@@ -151,14 +151,18 @@ export function unwokenRelays({ services, streams }: Baseline): string[] {
 }
 
 /** Whether the point's publish, and each like it after the start, is for a message that comes again if its handler fails. */
-export function isOnlyForRepeated(point: Point, { services }: Baseline): boolean {
+export function isOnlyForRepeated(
+  point: Point,
+  { services }: Baseline,
+  kind: 'publish' | 'publishAck' = 'publish',
+): boolean {
   const { steps } = services.find(({ name }) => name === point.service)!;
   const ends = endsAfter(steps);
   const comesAgain = ({ stream, subscription }: TimedStep): boolean =>
     stream !== undefined || subscription === HTTP;
   const isEarly = earlyRule(steps);
   return steps
-    .filter((step) => step.kind === 'publish' && isAt(point, step, false))
+    .filter((step) => step.kind === kind && isAt(point, step, false))
     .filter((step, at) => at + 1 === point.nth || !isEarly(step))
     .every((step) => ends.get(step)?.every(comesAgain) === true);
 }

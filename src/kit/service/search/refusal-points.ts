@@ -35,12 +35,14 @@ export function withEachResponse(find: PointFinder): PointFinder {
   };
 }
 
-/** A client reports a time-out differently from a broken connection. */
+/** A client reports a time-out differently from a broken connection. Its wait would count toward `recoverWithin`. */
 export function alsoOnOpenConnection(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
-    if ('cause' in goals) return goals;
-    const long = goals.filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline));
+    if ('cause' in goals || setting.options.recoverWithin !== undefined) return goals;
+    const long = goals.filter(({ points }) =>
+      isOnlyForRepeated(points[0]!, setting.baseline, 'publishAck'),
+    );
     return [...goals, ...goalsWith({ staysOpen: true }, long)];
   };
 }

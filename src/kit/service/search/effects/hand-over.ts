@@ -17,7 +17,8 @@ export function handedOver(ending: Ending, on: Injection): Proof {
   const { service, services, step, parts, triggeredMs } = on;
   const proof = endedAtWork(ending, on);
   const siblings = siblingsOf(service, services).map(({ name }) => name);
-  if (proof.miss !== null || step === null || siblings.length === 0) return proof;
+  const isMeant = siblings.length > 0 && on.point.sameInstance !== true;
+  if (proof.miss !== null || step === null || !isMeant) return proof;
   const taken = parts.traffic.steps.find(
     (each) =>
       each.label === step.label &&
@@ -32,7 +33,7 @@ export function handedOver(ending: Ending, on: Injection): Proof {
     : { ...proof, text: `${proof.text}, and ${taken.service} got it`, tested: [situation] };
 }
 
-/** The unfinished messages of a process, the oldest first, and when it had ended. */
+/** The unfinished messages of a process, and when it had ended. */
 interface Left {
   readonly steps: readonly Step[];
   readonly endedMs: number;
@@ -49,15 +50,17 @@ export function haveComeAgain(left: Left, on: Injection): boolean {
 }
 
 /**
- * Adds to a proof whether the instance that was killed got the oldest of them.
+ * Adds to a proof whether the instance that was killed got the one that was struck, or else the first.
  *
  * @internal
  */
-export function cameBack(proof: Proof, { steps: [oldest], endedMs }: Left, on: Injection): Proof {
-  if (proof.miss !== null || oldest === undefined) return proof;
+export function cameBack(proof: Proof, { steps, endedMs }: Left, on: Injection): Proof {
+  const struck =
+    steps.find((each) => on.step && messageKey(each) === messageKey(on.step)) ?? steps[0];
+  if (proof.miss !== null || struck === undefined) return proof;
   const { name, group } = on.service;
   const situation = `a message of a killed ${group} at the same instance`;
-  return receiversSince(endedMs, on).get(messageKey(oldest)) === name
+  return receiversSince(endedMs, on).get(messageKey(struck)) === name
     ? { ...proof, text: `${proof.text}, and ${name} got it again`, tested: [situation] }
     : { ...proof, notTested: [...proof.notTested, situation] };
 }

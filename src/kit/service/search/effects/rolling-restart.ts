@@ -18,6 +18,8 @@ import {
   type Proof,
 } from '../injection.js';
 
+export const AFTER_NOTICE = 'a message after a lame-duck notice';
+
 const MOVE_WITHIN = '45s';
 /** By default, clients wait 2 s between two attempts. */
 const RECONNECT_MS = 5_000;
@@ -67,6 +69,8 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     await stopping;
     const sinceMs = Date.now();
     await Promise.all(movers.map((service, at) => untilMoved(service, counts[at]!, server, on)));
+    // That message or its ack may have been lost with the connection.
+    if (metNotice !== null) on.helpNow();
     for (const [at, service] of movers.entries()) {
       if (service.proxies.connections < counts[at]!) partly.add(service.group);
       moved.add(service.group);
@@ -119,7 +123,8 @@ async function sendAfterNotice(
   return isMet;
 }
 
-export function workedElsewhere(seen: RollingRestart): Proof {
+/** @internal */
+export function workedElsewhere(seen: RollingRestart, { point }: Injection): Proof {
   const { left, moved, worked, partly, single, metNotice } = seen;
   if (left.size === 0) return missed('noEffect', 'no service was connected');
   const stayed = [...left].filter((name) => !moved.has(name));
@@ -129,7 +134,7 @@ export function workedElsewhere(seen: RollingRestart): Proof {
     ...(stayed.length === 0 ? [] : [`a move to another server by ${listed(stayed)} (one URL)`]),
     ...Array.from(partly, (name) => `a connection of ${name} that did not move to another server`),
     ...(idle.length === 0 ? [] : [`work of ${listed(idle)} while a server is away${why}`]),
-    ...(metNotice ? [] : ['a message after a lame-duck notice']),
+    ...(point.amidMessages === true && !metNotice ? [AFTER_NOTICE] : []),
   ];
   if (worked.size > 0) return proved('it worked while its server was away', notTested);
   return proved(moved.size > 0 ? 'it moved to another server' : 'it lost its server', notTested);

@@ -276,6 +276,17 @@ describe('publishes', () => {
     expect(mixedPublishes(baselineOf(messages, { steps: shared }))).toHaveLength(1);
   });
 
+  it('lose only their response, unless some are outside the handlers or for a request', () => {
+    const open = ({ services: [shop] }: Baseline): number => {
+      const steps = shop!.steps.map((step): TimedStep =>
+        step.kind === 'publish' ? { ...step, kind: 'publishAck', stream: 'OUT' } : step,
+      );
+      const points = pointsOf(baselineOf(messages, { steps }), 'losePublishAck');
+      return points.filter(({ staysOpen }) => staysOpen).length;
+    };
+    expect([[], [publishAt(900)], polls].map((more) => open(beside(more)))).toEqual([2, 0, 0]);
+  });
+
   it('each meet a stream without a leader, unless some are outside the handlers or for a request', () => {
     const long = (baseline: Baseline): FaultPoint[] =>
       pointsOf(baseline, 'refusePublish').filter(({ response }) => response === 'noLeader');
