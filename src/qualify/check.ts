@@ -33,8 +33,6 @@ export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'
   readonly subjectOf: (message: Published) => string | null;
   /** The delete markers that were read, by sequence. */
   readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
-  /** Whether to report an unanswered message that was read, and whose sequence another has taken. */
-  readonly reportsReplaced?: boolean;
   /** The servers whose files a fault has damaged. They may take their time to repair that. */
   readonly damaged?: ReadonlySet<string>;
   /** For a mirror: the check of its origin. */
@@ -270,7 +268,7 @@ function placeStrays(
 
 /** Reports the wrong messages that a replica held, and that are gone or replaced since. */
 function reportStrays(
-  { watched, published, origin, reportsReplaced = false }: Expectation,
+  { watched, published, origin }: Expectation,
   copies: readonly Copy[],
   found: Checked['found'],
   report: Report,
@@ -285,7 +283,7 @@ function reportStrays(
     if (copies.some(({ held }) => held.get(seq) === message)) continue;
     const isTaken = acknowledged.has(seq) || copies.some(({ held }) => held.has(seq));
     if (message.seq === null && isTaken) {
-      if (reportsReplaced) report('diverged', EARLIER, seq);
+      if (origin === null) report('diverged', EARLIER, seq);
       continue;
     }
     const own = message.seq ?? getOrInsert(places, message, () => seq);

@@ -6,7 +6,8 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { subjectOf } from '../nats/jetstream/batches.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { Checked } from './check.js';
-import { foundInStore, type Published } from './ledger.js';
+import { hasSources } from './config.js';
+import { foundInStore } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
@@ -14,29 +15,29 @@ import { proven, type Obstacle } from './symptoms.js';
 /** Of the subjects that it holds, and again of those that it has emptied. */
 const SUBJECTS_MAX = 100;
 
+type Admin = Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>;
+type Stream = Pick<TestedStream, 'name' | 'config' | 'ledger' | 'subjectOf' | 'identify'>;
+
 /** A read that the store refutes. */
 interface Miss {
   readonly subject: string;
   readonly seq: number;
-  /** The message was not found by its sequence either, which a removal can explain. */
-  readonly isGone?: boolean;
+  /** `wrong`: no such message was stored. `gone`: it is not found by its sequence either, which a removal can explain. */
+  readonly kind: 'wrong' | 'stale' | 'gone';
 }
 
 export class Lookups {
-  readonly #admin: Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>;
-  readonly #stream: Pick<TestedStream, 'name' | 'ledger' | 'subjectOf' | 'identify'>;
+  readonly #admin: Admin;
+  readonly #stream: Stream;
   readonly #misses: Miss[] = [];
 
-  constructor(
-    admin: Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>,
-    stream: Pick<TestedStream, 'name' | 'ledger' | 'subjectOf' | 'identify'>,
-  ) {
+  constructor(admin: Admin, stream: Stream) {
     this.#admin = admin;
     this.#stream = stream;
   }
 
-  /** Errors: timeout, originRefused. @param held  what its leader has just given back */
-  async ask(held: Copy['held']): Promise<void> {
+  /** Errors: timeout, originRefused. @param held  what its leader has just given back, up to the sequence `end` */
+  async ask(held: Copy['held'], end: number): Promise<void> {
     const { ledger, subjectOf: storedAs } = this.#stream;
     const lasts = new Map<string, number>();
     for (const [seq, message] of held) {
@@ -45,49 +46,57 @@ export class Lookups {
     }
     const sent = new Set(ledger.messages.flatMap((message) => storedAs(message) ?? []));
     const emptied = [...sent].filter((subject) => !lasts.has(subject));
-    const seqs = new Map(Array.from(held, ([seq, message]) => [message, seq]));
-    for (const [subject, seq] of spread([...lasts], SUBJECTS_MAX))
-      await this.#askForHeld(subject, seq, seqs);
-    for (const subject of spread(emptied, SUBJECTS_MAX))
-      await this.#confirm(subject, await this.#last(subject));
+    for (const subject of [[...lasts.keys()], emptied].flatMap((all) =>
+      spread(all, SUBJECTS_MAX),
+    )) {
+      const [seq = 0, last] = [lasts.get(subject), await this.#last(subject)];
+      const kind =
+        last === null || last.seq < seq
+          ? await this.#missing(seq)
+          : await this.#judge(subject, last, held, end);
+      if (kind !== null) this.#misses.push({ subject, seq: Math.max(seq, last?.seq ?? 0), kind });
+    }
   }
 
   /** @param removedMs  as it is known after the requests */
   obstacles(removedMs: Checked['removedMs']): Obstacle[] {
-    const wrong = this.#misses.filter(({ seq, isGone }) => !isGone || removedMs(seq) === Infinity);
-    return proven('misreported', wrong, ({ subject, seq }, amount) => {
-      const example = `the first is ${grouped(seq)} on ${subject}`;
-      return `it misreads the last message of ${counted(amount, 'subject')}: ${example}`;
-    }).map((each) => ({ ...each, parts: ['subjects'] }));
+    const wrong = this.#misses.filter(({ kind }) => kind === 'wrong');
+    const stale = this.#misses.filter(
+      ({ seq, kind }) => kind === 'stale' || (kind === 'gone' && removedMs(seq) === Infinity),
+    );
+    const textOf =
+      (what: string) =>
+      ({ subject, seq }: Miss, amount: number): string =>
+        `${what} of ${counted(amount, 'subject')}: the first is ${grouped(seq)} on ${subject}`;
+    return [
+      ...proven('changed', wrong, textOf('it gives a message that it never stored as the last')),
+      ...proven('misreported', stale, textOf('it misreads the last message')),
+    ].map((each) => ({ ...each, parts: ['subjects'] }));
   }
 
-  async #askForHeld(
+  /** @param seq  of the message that the read should have given; 0: none */
+  async #missing(seq: number): Promise<Miss['kind'] | null> {
+    if (seq === 0) return null;
+    return (await this.#at(seq)) === null ? 'gone' : 'stale';
+  }
+
+  async #judge(
     subject: string,
-    seq: number,
-    seqs: ReadonlyMap<Published | null | undefined, number>,
-  ): Promise<void> {
-    const last = await this.#last(subject);
-    if (last === null || last.seq < seq) {
-      const own = await this.#at(seq);
-      // A leader with other messages is a finding of its own.
-      if (own === null || subjectOf(own) === subject)
-        this.#misses.push({ subject, seq, isGone: own === null });
-      return;
-    }
+    last: StoredMessage,
+    held: Copy['held'],
+    end: number,
+  ): Promise<Miss['kind'] | null> {
+    const { seq } = last;
     const message = this.#stream.identify(foundInStore(last));
-    const isInPlace = seqs.get(message) === (last.seq === seq ? seq : undefined);
-    if (subjectOf(last) !== subject || message === null || !isInPlace)
-      this.#misses.push({ subject, seq });
-    else if (last.seq > seq) await this.#confirm(subject, last);
-  }
-
-  /** A message that the reading did not show may have come since, and then it is found by its sequence too. */
-  async #confirm(subject: string, last: StoredMessage | null): Promise<void> {
-    if (last === null) return;
-    const own = await this.#at(last.seq);
-    if (own !== null && subjectOf(own) === subject) return;
-    if ((await this.#last(subject))?.seq === last.seq)
-      this.#misses.push({ subject, seq: last.seq });
+    // The check of the copies judges what the reading has shown.
+    if (held.has(seq) && held.get(seq) === message && subjectOf(last) === subject) return null;
+    const isMoved = !hasSources(this.#stream.config) && (message?.seq ?? seq) !== seq;
+    if (message === null || subjectOf(last) !== subject || isMoved || held.has(seq)) return 'wrong';
+    if (seq <= end && message !== undefined) return 'stale';
+    // A marker, or a message that has come since, is found by its sequence too, or has gone again.
+    const own = await this.#at(seq);
+    if (own !== null && subjectOf(own) === subject) return null;
+    return (await this.#last(subject))?.seq === seq ? 'stale' : null;
   }
 
   #last(subject: string): Promise<StoredMessage | null> {

@@ -1,5 +1,6 @@
 /** Compares the delete markers of the replicas, which no ledger has. */
 import { counted, grouped } from '../base/text.js';
+import { hasSources } from './config.js';
 import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import type { TestedStream } from './stream.js';
@@ -36,19 +37,20 @@ export function unevenMarkers(
 }
 
 /**
- * The markers that were given out under a sequence which no replica has reached.
+ * The markers that were given out under the sequence of a message, or one which no replica has reached.
  *
  * @param dueMs  the replicas have caught up since then
  */
 export function inventedMarkers(
-  markers: TestedStream['markers'],
+  { markers, config, ledger }: Pick<TestedStream, 'markers' | 'config' | 'ledger'>,
   last: number,
   dueMs: number,
 ): Obstacle[] {
-  const beyond = [...markers].filter(
-    ([seq, { readMs = Infinity }]) => seq > last && readMs < dueMs,
+  const isTaken = (seq: number): boolean => !hasSources(config) && ledger.acknowledged.has(seq);
+  const wrong = [...markers].filter(
+    ([seq, { readMs = Infinity }]) => isTaken(seq) || (seq > last && readMs < dueMs),
   );
-  return proven('changed', beyond, ([seq], amount) => {
-    return `it gave out ${counted(amount, 'delete marker')} beyond its last sequence, the first is ${grouped(seq)}`;
+  return proven('changed', wrong, ([seq], amount) => {
+    return `it gave out ${counted(amount, 'delete marker')} that it does not have, the first is ${grouped(seq)}`;
   });
 }

@@ -30,6 +30,7 @@ const SAMPLE_MAX = 20;
 /** A series has this pause between its rounds, so that it also meets refusals that come and go. */
 const ROUND_PAUSE_MS = 100;
 
+export const EXPECTED_REVISION = 'Nats-Expected-Last-Subject-Sequence';
 const MESSAGE_ID = 'Nats-Msg-Id';
 const DUPLICATE = 'duplicate';
 const WITHOUT_ID = 'a message without an id is called a duplicate';
@@ -248,7 +249,7 @@ export class Publisher {
       }
       if (isDuplicate && seq === 0) {
         // A server may answer so while an earlier message with that id is not stored yet.
-        if (!this.#repeatsId(message)) this.#refuse(message, DUPLICATE, true);
+        this.#refuse(message, DUPLICATE, !this.#repeatsId(message));
         return { ...sent, duplicateOf: 0, failure: 'a duplicate without a sequence' };
       }
       if (isDuplicate) {
@@ -258,7 +259,7 @@ export class Publisher {
       this.#ledger.acknowledge(message, seq);
       return sent;
     } catch (error) {
-      const isConflict = CONFLICTS.includes(apiErrorOf(error));
+      const isConflict = EXPECTED_REVISION in headers && CONFLICTS.includes(apiErrorOf(error));
       const failure = toErrorData(error).message;
       if (isConflict) message.isRejected = true;
       else if (isRefusal(error)) this.#refuse(message, failure);

@@ -79,7 +79,7 @@ export class StreamCopies {
     const leader = this.#options.monitor.leaderOf(this.#stream.name);
     const asked = copies.find(({ server }) => server === leader) ?? copies[0];
     if (asked !== undefined && this.#recovery.replicas.servers !== null)
-      await lookups.ask(asked.held).catch((error: unknown) => {
+      await lookups.ask(asked.held, asked.before.last).catch((error: unknown) => {
         failures.push(`its subjects could not be read: ${toErrorData(error).message}`);
       });
     const check: Check = () =>
@@ -95,7 +95,7 @@ export class StreamCopies {
       ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers)),
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
       ...unevenMarkers(this.#stream, copies),
-      ...(mayLag ? [] : inventedMarkers(this.#stream.markers, last, this.#recovery.beganMs)),
+      ...(mayLag ? [] : inventedMarkers(this.#stream, last, this.#recovery.beganMs)),
       ...lookups.obstacles(checked.removedMs),
     ];
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
@@ -170,10 +170,8 @@ export class StreamCopies {
     const { passedUntilMs, overMs, damaged } = this.#options.disturbances;
     const periods = stream.periods(Date.now());
     const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
-    // Where nothing removes messages, the last look needs no sequences for this.
-    const reportsReplaced = stream.origin === null && stream.canRemove;
     const published = ledger.messages;
-    return { published, subjectOf, passedUntilMs, overMs, damaged, reportsReplaced, ...history };
+    return { published, subjectOf, passedUntilMs, overMs, damaged, ...history };
   }
 
   #checkSources(copies: readonly Copy[]): Checked {

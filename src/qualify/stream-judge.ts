@@ -171,7 +171,7 @@ export class StreamJudge {
     let reading = await read();
     if (reading.failures.length > 0 || findingsOf(reading).some(({ text }) => !known.has(text))) {
       const wrong = [
-        ...reading.checked.differences.filter(isWrongMessage),
+        ...[...reading.checked.differences, ...reading.flaws].filter(isWrongMessage),
         ...(expiresSoon(this.stream) ? reading.flaws.filter(isExcess) : []),
       ];
       await passes(CONFIRM_AFTER_MS, signal);

@@ -7,6 +7,7 @@ import { getOrInsert } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { foundInStore, type Published } from '../ledger.js';
+import { EXPECTED_REVISION } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { ownSubject, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
@@ -191,7 +192,7 @@ class CompareAndSet implements Client {
     key: string,
     expected: number,
   ): Promise<{ message: Published; failure: string | null; isRefused: boolean }> {
-    const headers = { 'Nats-Expected-Last-Subject-Sequence': String(expected) };
+    const headers = { [EXPECTED_REVISION]: String(expected) };
     const {
       message,
       failure,

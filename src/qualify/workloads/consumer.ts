@@ -260,8 +260,13 @@ export class TestedConsumer implements Client, Changeable {
     return this.#deliveries.left(message, limitOf(this.sent, 'max_deliver'));
   }
 
+  get #limitsDeliveries(): boolean {
+    return limitOf(this.sent, 'max_deliver') < DELIVERIES_UNREACHED;
+  }
+
   /** Whether faults can have lost all the deliveries that these messages had left. */
   #mayBeUsedUp(messages: readonly Published[], reported?: number): boolean {
+    if (messages.length > 0 && !this.#limitsDeliveries) return false;
     const lost = this.#passes.lost(this.#context.disturbances.isUpset, reported);
     return sumOf(messages, (message) => this.#left(message)) <= lost;
   }
@@ -316,7 +321,7 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   async #owed(held: Seen['held'], info: Json): Promise<Obstacle | null> {
-    const { admin, stream } = this.#context;
+    const { admin, stream, mayLackMessages } = this.#context;
     const isIdle = workOf(info).every((count) => count === 0);
     const idleSinceMs = isIdle ? (this.#idleSinceMs ?? performance.now()) : null;
     this.#idleSinceMs = null;
@@ -324,7 +329,7 @@ export class TestedConsumer implements Client, Changeable {
       message && this.#isOwed(message) ? seq : [],
     );
     // A limit may have removed some of them since.
-    const seq = await admin.firstStored(stream, owed);
+    const seq = mayLackMessages() ? await admin.firstStored(stream, owed) : (owed[0] ?? null);
     if (seq === null) return null;
     const stored = owed.slice(owed.indexOf(seq)).map((each) => held.get(each)!);
     const { lastDeliverySeq } = stateOf(info);
@@ -361,7 +366,7 @@ export class TestedConsumer implements Client, Changeable {
     const { inventory, stream, mayLackMessages } = this.#context;
     if (!inventory.hasFollowerStates) return null;
     // A leader drops a message that is removed or used up, and does not tell its followers.
-    const mayDrop = mayLackMessages() || limitOf(this.sent, 'max_deliver') < DELIVERIES_UNREACHED;
+    const mayDrop = mayLackMessages() || this.#limitsDeliveries;
     const servers = [...(await inventory.infosOf(stream, this.name))].flatMap(([server, info]) =>
       this.#deliveries.isUnknownTo(stateOf(info), mayDrop) ? server : [],
     );

@@ -103,14 +103,11 @@ describe('a stream without limits', () => {
     expect(symptomsOf(check(all, end, { watched }))).toEqual(['diverged']);
   });
 
-  it.each([
-    [true, ['diverged']],
-    [false, []],
-  ])('gives the sequence of a message that was read away; reported: %s', (is, symptoms) => {
+  it('gives the sequence of a message that was read away', () => {
     const unanswered = { ...second, id: 4, seq: null };
     const watched = { ...seen(), strays: new Map([[2, unanswered]]) };
-    const checked = check([...published, unanswered], [whole], { watched, reportsReplaced: is });
-    expect(symptomsOf(checked)).toEqual(symptoms);
+    const checked = check([...published, unanswered], [whole], { watched });
+    expect(symptomsOf(checked)).toEqual(['diverged']);
   });
 
   it.each<[string, Held, string]>([

@@ -5,8 +5,10 @@ import { Lookups } from '../../../src/qualify/lookups.js';
 
 const ledger = new Ledger(0);
 const messages = [1, 2, 3].map(() => ledger.add('a', 16, 0));
+for (const message of messages) ledger.acknowledge(message, message.id + 1);
 const stream = {
   name: 'S',
+  config: { name: 'S' },
   ledger,
   subjectOf: ({ subject }: Published) => subject,
   identify: ({ payload }: Found) => ledger.identify(payload),
@@ -18,48 +20,49 @@ function stored(seq: number, nth = seq, subject = 'a'): StoredMessage {
   return { seq, payload, subject: Buffer.from(subject), headers: Buffer.alloc(0), timestamp: 0n };
 }
 
-async function countOf(
+/** The reading has ended at sequence 2. */
+async function symptomsOf(
   seqs: readonly number[],
   last: StoredMessage | null,
   bySequence: StoredMessage | null,
   removedMs = Infinity,
-): Promise<number> {
+): Promise<string> {
   const admin = {
     lastMessage: () => Promise.resolve(last),
     messageAt: () => Promise.resolve(bySequence),
   };
   const lookups = new Lookups(admin, stream);
-  await lookups.ask(new Map(seqs.map((seq) => [seq, messages[seq - 1]!])));
-  return lookups.obstacles(() => removedMs).length;
+  await lookups.ask(new Map(seqs.map((seq) => [seq, messages[seq - 1]!])), 2);
+  return lookups
+    .obstacles(() => removedMs)
+    .map(({ symptom }) => symptom)
+    .join();
 }
 
 it.each([
-  ['its last message', stored(2), stored(2), 0],
-  ['a later one', stored(3), stored(3), 0],
-  ['a later one that is removed', stored(3), null, 1],
-  ['an earlier payload under a later sequence', stored(3, 1), stored(3), 1],
-  ['none, from a leader with other messages', null, stored(2, 2, 'b'), 0],
-  ['none', null, stored(2), 1],
-  ['none, nor does one by sequence', null, null, 1],
-  ['an earlier one', stored(1), stored(2), 1],
-  ['that of another subject', stored(3, 3, 'b'), stored(2), 1],
-  ['another payload', stored(2, 0), stored(2), 1],
-  ['an earlier payload', stored(2, 1), stored(2), 1],
-  ['another sequence', stored(9, 2), stored(2), 1],
-])('a read of a subject gives %s', async (_, last, bySequence, count) => {
-  expect(await countOf([1, 2], last, bySequence)).toBe(count);
+  ['its last message', stored(2), stored(2), ''],
+  ['a later one', stored(3), stored(3), ''],
+  ['a later one that is removed', stored(3), null, 'misreported'],
+  ['none', null, stored(2), 'misreported'],
+  ['none, nor does one by sequence', null, null, 'misreported'],
+  ['an earlier one', stored(1), stored(2), 'misreported'],
+  ['that of another subject', stored(3, 3, 'b'), stored(2), 'changed'],
+  ['another payload', stored(2, 0), stored(2), 'changed'],
+  ['an earlier payload', stored(2, 1), stored(2), 'changed'],
+  ['an earlier payload under a later sequence', stored(3, 1), stored(3), 'changed'],
+])('a read of a subject gives %s', async (_, last, bySequence, symptoms) => {
+  expect(await symptomsOf([1, 2], last, bySequence)).toBe(symptoms);
 });
 
-it('a removal explains a message that is found in neither way', async () => {
-  expect([await countOf([2], null, null, 0), await countOf([2], null, stored(2), 0)]).toEqual([
-    0, 1,
-  ]);
+it('a removal explains only a message that is found in neither way', async () => {
+  expect(await symptomsOf([2], null, null, 0)).toBe('');
+  expect(await symptomsOf([2], null, stored(2), 0)).toBe('misreported');
 });
 
 it.each([
-  ['none', null, null, 0],
-  ['what the leader still holds', stored(2), stored(2), 0],
-  ['what is removed', stored(2), null, 1],
-])('a read of an emptied subject gives %s', async (_, last, bySequence, count) => {
-  expect(await countOf([], last, bySequence)).toBe(count);
+  ['none', null, null, ''],
+  ['what has come since', stored(3), stored(3), ''],
+  ['what is removed', stored(2), stored(2), 'misreported'],
+])('a read of an emptied subject gives %s', async (_, last, bySequence, symptoms) => {
+  expect(await symptomsOf([], last, bySequence)).toBe(symptoms);
 });

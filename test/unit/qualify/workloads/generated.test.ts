@@ -280,6 +280,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     { config: { deny_purge: true, max_age: 3_600e9 }, workloads: ['deletes'] },
   ],
   ['ignores the first rollup of a subject', 'revived', { workloads: ['rollups'] }],
+  ['calls a stored TTL a conflict', 'misreported', { workloads: ['timeToLive'] }],
   ['refuses a stored TTL', 'misreported', { workloads: ['timeToLive'] }],
   ['drops headers', 'changed', { consumers: [PUSH], workloads: ['rollups'] }],
   ['stamps another time', 'changed', { consumers: [PULL] }],

@@ -278,6 +278,8 @@ export class Model {
       this.messages.delete(seq);
       return { error: { code: 503, err_code: 10_008 } };
     }
+    if (ttlMs < Infinity && this.isLossy && this.#has('calls a stored TTL a conflict'))
+      return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     if (id !== '' && this.isLossy && this.#has('has two leaders'))
       return { error: { code: 409, err_code: API_ERROR.messageIdInFlight } };
     if (id !== '' && this.#has('calls a stored message a duplicate'))
