@@ -1,12 +1,11 @@
 /** One reading of one stream: lets it recover, examines its copies and gives its verdict. */
-import { pushAll, sumOf } from '../base/collections.js';
-import { toleratedOf } from '../base/membership.js';
-import { counted, groupedRange } from '../base/text.js';
+import { pushAll } from '../base/collections.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import { DATA_SYMPTOMS, type Checked } from './check.js';
-import { FULL_REFUSAL, hasSources, isInMemory, isQueue, limitOf, writesLate } from './config.js';
+import { FULL_REFUSAL, hasSources, limitOf } from './config.js';
+import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
 import { falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
@@ -36,15 +35,6 @@ import { DEPARTED, LIFTED, SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 const SHORT_AGE_MS = 60_000;
-/** These explain sequences that the ledger does not have. */
-const MOVE_SEQUENCES: readonly Reason['symptom'][] = [
-  'shifted',
-  'duplicated',
-  'changed',
-  'misreported',
-  'vanished',
-];
-
 /** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
 export const SERIES_READING = 2;
 
@@ -64,6 +54,7 @@ export class StreamJudge {
   readonly #options: JudgeOptions;
   readonly #recovery: Recovery;
   readonly #copies: StreamCopies;
+  readonly #doubts: Doubts;
   readonly #obstacles: Obstacle[] = [];
   /** What an earlier reading has found. */
   #earlier: readonly Reason[];
@@ -85,6 +76,7 @@ export class StreamJudge {
     this.#options = options;
     this.#recovery = new Recovery(stream, options);
     this.#copies = new StreamCopies(stream, this.#recovery, options);
+    this.#doubts = new Doubts(stream, options);
   }
 
   /** @param nth  the reading that follows */
@@ -216,7 +208,7 @@ export class StreamJudge {
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));
     const isSound = works && failures.length === 0 && !found.some(concernsContent);
-    const reasons = this.#unlessErased(found);
+    const reasons = this.#doubts.unlessErased(found);
     const evidence = [
       { ...checked.evidence, violations: 0 },
       examined(
@@ -224,12 +216,13 @@ export class StreamJudge {
         copies.length,
         this.#recovery.replicas.servers === null ? null : this.#copies.toRead().length,
       ),
-      examined('stored messages', this.#compared(checked), 1),
+      examined('stored messages', this.#doubts.compared(checked), 1),
       ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
     const look = new LastLook(this.stream, this.#recovery, this.#options);
-    const lastLook = async (): Promise<Reason[]> => this.#unlessErased(await look.since(reading));
+    const lastLook = async (): Promise<Reason[]> =>
+      this.#doubts.unlessErased(await look.since(reading));
     return { result, reasons, works, isSound, lastLook };
   }
 
@@ -286,69 +279,8 @@ export class StreamJudge {
       ),
     ];
     const found = [...reasons, ...this.#earlier];
-    const mayExplain = failures.length > 0 || found.some(movesSequences);
-    const doubts =
-      found.length + failures.length === 0
-        ? this.#doubtsOf(checked)
-        : [...this.#refusedSizes(), ...(mayExplain ? [] : this.#foreign(checked))];
-    return [...reasons, ...failures.map(undecided), ...doubts.map(undecided)];
-  }
-
-  /** Why a stream in which nothing is wrong does not pass. */
-  #doubtsOf(checked: Checked): string[] {
-    const { publisher, origin, workloads } = this.stream;
-    if (this.#compared(checked) === 0) return ['its limits left no message to compare'];
-    const [idle] = [...workloads].find(([, { confirmed }]) => confirmed === 0) ?? [];
-    if (idle !== undefined) return [`the servers confirmed no operation of ${idle}`];
-    if (origin !== null) return [];
-    if (publisher.loadStoredMs === null)
-      return [`it acknowledged no message of the load: ${publisher.lastError}`];
-    const never = this.#refusedSizes();
-    return never.length > 0 ? never : this.#foreign(checked);
-  }
-
-  #foreign({ foreign }: Checked): string[] {
-    return foreign
-      .slice(0, this.stream.origin === null ? 1 : 0)
-      .map(
-        (range) =>
-          `it has used sequences that no published message explains: ${groupedRange(range)}`,
-      );
-  }
-
-  /** The messages of a queue are compared when they are delivered, short-lived ones when they come. */
-  #compared({ matched }: Checked): number {
-    const { config, consumers, watch } = this.stream;
-    if (isQueue(config)) return matched + sumOf(consumers, ({ delivered }) => delivered);
-    const { overMs } = this.#options.disturbances;
-    return (
-      matched + [...watch.strays.values()].filter((each) => each && each.sentMs > overMs).length
-    );
-  }
-
-  #refusedSizes(): string[] {
-    const { publisher, origin } = this.stream;
-    if (origin !== null || !this.#isOpen) return [];
-    return publisher.neverAccepted.map(
-      ([size, reason]) => `it acknowledged no message of ${counted(size, 'byte')}: ${reason}`,
-    );
-  }
-
-  /** Nothing is promised of a stream after a majority of its copies was erased. */
-  #unlessErased(reasons: Reason[]): Reason[] {
-    const { confirmed: config, fewestReplicas } = this.stream.revisions;
-    const storage = isInMemory(config) ? 'memory' : writesLate(config) ? 'buffer' : 'file';
-    const erased = this.#options.monitor.erasedAtOnce(this.stream.name, storage);
-    if (reasons.length === 0 || erased <= toleratedOf(fewestReplicas)) return reasons;
-    const what =
-      storage === 'buffer' ? 'writes that persist_mode: async delays' : `${storage} storage`;
-    const advice =
-      storage === 'memory' && fewestReplicas === 1
-        ? '; test it in a scenario of its own, without restarts'
-        : '';
-    const why = `${counted(erased, 'server')} with a copy lost all ${what} at once`;
-    const text = `${why}, which ${counted(fewestReplicas, 'replica')} cannot survive${advice}`;
-    return [text, ...reasons.map((reason) => reason.text)].map(undecided);
+    const doubts = this.#doubts.beside(found, { checked, failures }, this.#isOpen);
+    return [...reasons, ...doubts.map(undecided)];
   }
 
   #result(verdict: Verdict, reasons: readonly Reason[], reading: Reading | null): StreamResult {
@@ -386,13 +318,6 @@ export class StreamJudge {
 
 function findingsOf({ checked, flaws }: Reading): Reason[] {
   return [...checked.differences, ...flaws].map(symptomOf);
-}
-
-/** What happens to a consumer, or to a stream that `lifecycle` has created, takes no sequence. */
-function movesSequences(reason: Reason): boolean {
-  const isOwn =
-    reason.symptom !== null && reason.consumer === null && reason.workload !== 'lifecycle';
-  return isOwn && MOVE_SEQUENCES.includes(reason.symptom);
 }
 
 function concernsContent(reason: Reason): boolean {
