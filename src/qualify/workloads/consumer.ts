@@ -266,7 +266,7 @@ export class TestedConsumer implements Client, Changeable {
 
   /** Whether faults can have lost all the deliveries that these messages had left. */
   #mayBeUsedUp(messages: readonly Published[], reported?: number): boolean {
-    if (messages.length > 0 && !this.#limitsDeliveries) return false;
+    if (!this.#limitsDeliveries) return false;
     const lost = this.#passes.lost(this.#context.disturbances.isUpset, reported);
     return sumOf(messages, (message) => this.#left(message)) <= lost;
   }

@@ -1,7 +1,7 @@
 /**
  * Publishes with `Nats-Msg-Id`, and repeats an id until it is acknowledged, and sometimes later.
  * An id is stored once within the duplicate window, and an answer "duplicate" names its sequence.
- * Each attempt has its own payload and a drawn subject, so that the stream shows which one it has stored.
+ * Each attempt has a drawn subject. Its own payload shows which one the stream has stored.
  */
 import { maxOf, minOf, spread } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';

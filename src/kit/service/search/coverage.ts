@@ -156,11 +156,7 @@ export class Coverage {
       ...shortWindows(this.#baseline),
       ...excusesOf(this.#unproved.filter(isExcused)),
       ...this.#situations(),
-      ...(this.#plan?.trials.some(
-        ({ point }) => point.fault === 'rollingRestart' && !point.amidMessages,
-      )
-        ? [AFTER_NOTICE]
-        : []),
+      ...this.#withoutNotice(),
       ...this.#withoutLaterWork(),
       ...this.#kindsWithoutLaterWork(),
       ...this.#kindsSentTooEarly(),
@@ -205,6 +201,11 @@ export class Coverage {
     return this.#results
       .flatMap(({ proof }) => proof?.notTested ?? [])
       .filter((each) => !tested.has(each));
+  }
+
+  #withoutNotice(): string[] {
+    const restarts = this.#plan?.trials.filter(({ point }) => point.fault === 'rollingRestart');
+    return restarts?.some(({ point }) => point.amidMessages !== true) ? [AFTER_NOTICE] : [];
   }
 
   #failingHandlers(): string[] {

@@ -62,7 +62,7 @@ export class Help {
     });
   }
 
-  /** Helps before the fault is over, while the process that had the messages is down. */
+  /** Helps before the fault is over, for the messages that it has already left unfinished. */
   beginEarly(): void {
     this.#isEarly = true;
     this.begin();

@@ -129,7 +129,7 @@ onServers('the readings of a stream', () => {
     });
   });
 
-  it('decide nothing if a server no longer lists its consumers after them', async () => {
+  it('decide nothing if a server does not list its consumers at the end', async () => {
     const lists = vi.spyOn(Inventory.prototype, 'infosOf');
     vi.spyOn(Replicas.prototype, 'expire').mockImplementation(() => {
       lists.mockRejectedValue(new LockstepError('timeout', 'n1 does not list its streams'));

@@ -104,7 +104,7 @@ async function sendAfterNotice(
   { gate, parts }: Injection,
 ): Promise<boolean> {
   let isOver = false;
-  const over = stopping.catch(() => undefined).then(() => (isOver = true));
+  void stopping.catch(() => undefined).then(() => (isOver = true));
   const connections = services.flatMap(({ proxies }) => proxies.observer.connections);
   const hasNotice = (): boolean => connections.some((each) => each.hasNotice && each.isOpen);
   await poll(FOR_THE_NOTICE, () => isOver || hasNotice());
@@ -118,9 +118,7 @@ async function sendAfterNotice(
           INPUTS.includes(kind) && services.some(({ name }) => name === service),
       );
   await poll(FOR_THE_NOTICE, () => !hasNotice() || hasReceived());
-  const isMet = hasNotice() && hasReceived();
-  await over;
-  return isMet;
+  return hasNotice() && hasReceived();
 }
 
 /** @internal */
