@@ -3,7 +3,7 @@
  * writes only if that is still the latest. A revision has one winner, and a write that is refused
  * is not stored. Reads may be stale.
  */
-import { getOrInsert } from '../../base/collections.js';
+import { countsBy, getOrInsert } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { foundInStore, type Published } from '../ledger.js';
@@ -81,10 +81,11 @@ class CompareAndSet implements Client {
       ({ message, expected }) =>
         expected === REVISION_UNUSED || message.subject === this.#absentKey,
     );
+    const writesOf = countsBy(stored, ({ seq }) => seq);
     const replaced = (isRejected: boolean): number[] =>
       [...this.#read].flatMap(([message, seq]) =>
         message.seq === null &&
-        seen.isAcknowledged(seq) &&
+        (seen.isAcknowledged(seq) || (writesOf.get(seq) ?? 0) > 1) &&
         isRejected === (message.isRejected ?? false)
           ? seq
           : [],

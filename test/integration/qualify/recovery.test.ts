@@ -365,6 +365,38 @@ it.each([
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
+it.each([
+  ['the same revision', 0, ['diverged']],
+  ['two revisions', 1, []],
+])('reads give two unanswered writes under %s', async (_, step, symptoms) => {
+  const disturbances = Object.assign(new Disturbances(), { areOn: true });
+  const setting = { disturbances, workloads: ['compareAndSet' as const] };
+  const { stream, admin } = await afterFaults({ subjects: ['s.*'] }, {}, setting);
+  const { ledger, publisher } = stream;
+  vi.spyOn(publisher, 'send').mockImplementation((subject) => {
+    const message = ledger.add(subject, 16, Date.now());
+    return Promise.resolve({ message, failure: 'late', isConflict: false, duplicateOf: null });
+  });
+  const keys = new Set<string>();
+  admin.lastMessage = (_, key) => {
+    const first = ledger.messages.find(({ subject }) => subject === key);
+    if (first === undefined) return Promise.resolve(null);
+    const seq = 1 + step * [...keys.add(key)].indexOf(key);
+    const stored = { timestamp: 0n, subject: Buffer.from(key), headers: Buffer.alloc(0) };
+    return Promise.resolve({ ...stored, seq, payload: ledger.payloadOf(first) });
+  };
+  const client = stream.workloads.get('compareAndSet')!;
+  for (let left = 30; left > 0; left--) await client.load!.step();
+  const found = await client.audit({
+    ...NOTHING,
+    passedMs: (seqs) => seqs.map(() => Infinity),
+    markers: new Map(),
+  });
+  expect(found.map(({ symptom }) => symptom).filter((each) => each === 'diverged')).toEqual(
+    symptoms,
+  );
+});
+
 it('an id is repeated within a window that an update has raised', async () => {
   const workloads: WorkloadName[] = ['messageIds'];
   const { stream, monitor } = await afterFaults({ duplicate_window: 20e9 }, {}, { workloads });
