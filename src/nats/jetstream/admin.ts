@@ -10,6 +10,7 @@ import type { NatsConnection } from 'nats';
 import { openConnection } from '../connect/connection.js';
 import type { Settings } from '../connect/settings.js';
 import { apiErrorOf, unlessApiError } from './requests.js';
+import { untilListed } from './listed.js';
 import { placementOf, type Placement } from './descriptions.js';
 
 export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
@@ -21,9 +22,14 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     return new JetStreamAdmin(await openConnection(settings, signal), settings);
   }
 
-  /** @param config  a stream configuration in the server's own format, including the name */
-  createStream(config: Json & { readonly name: string }): Promise<Json> {
-    return this.request(`STREAM.CREATE.${config.name}`, config);
+  /**
+   * @param config  a stream configuration in the server's own format, including the name
+   * @param waits  false: returns with the answer, when other requests may not find the stream yet
+   */
+  async createStream(config: Json & { readonly name: string }, waits = true): Promise<Json> {
+    const answer = await this.request(`STREAM.CREATE.${config.name}`, config);
+    if (waits) await untilListed(config.name, () => this.streamNames());
+    return answer;
   }
 
   /** @param config  the whole new configuration */

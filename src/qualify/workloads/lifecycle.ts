@@ -133,7 +133,7 @@ class Lifecycle implements Client {
     if (kind === 'consumer')
       return admin.createDurable(stream, { ...sent, durable_name: name, description }, !isNew);
     const config = { ...sent, name, description };
-    return isNew ? admin.createStream(config) : admin.updateStream(config);
+    return isNew ? admin.createStream(config, false) : admin.updateStream(config);
   }
 
   #delete({ kind, name }: Asset): Promise<unknown> {

@@ -58,6 +58,10 @@ const VERSIONS: Readonly<Record<keyof typeof SINCE, Assumption>> = {
 
 const LIMITS: readonly Assumption[] = [
   {
+    what: 'only the meta leader lists streams; it may deny a new stream until it lists it',
+    source: 'jetstream_api.go, jsStreamInfoRequest',
+  },
+  {
     what: 'a leafnode closes its link on a message above `max_payload`; routes and clients take it',
     source: 'leafnode.go, processLeafMsgArgs',
   },

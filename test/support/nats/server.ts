@@ -7,6 +7,7 @@ import { loadHasher } from '../../../src/base/hasher.js';
 import { checked, failureOf } from '../../../src/nats/jetstream/requests.js';
 import { openLiveOrigin } from '../../../src/drivers/live-origin/open.js';
 import type { LiveOrigin } from '../../../src/drivers/live-origin/live-origin.js';
+import { untilListed } from '../../../src/nats/jetstream/listed.js';
 import { placed } from '../../../src/nats/jetstream/placement.js';
 import { publishFirst } from '../../../src/nats/jetstream/publish.js';
 import { NatsServer, type ServerOptions } from '../../../src/nats/servers/server.js';
@@ -70,6 +71,7 @@ export class Client implements AsyncDisposable {
         ...config,
       });
     });
+    await untilListed(name, async () => (await this.ask('STREAM.NAMES'))['streams']);
   }
 
   /** Waits for a part at a time: a server drops what comes faster than it stores. */

@@ -2,6 +2,7 @@
 import { connect, headers, type MsgHdrs, type NatsConnection } from 'nats';
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
+import { untilListed } from '../../../src/nats/jetstream/listed.js';
 import type { NatsCluster } from '../../../src/nats/servers/cluster.js';
 
 export interface Published {
@@ -47,6 +48,7 @@ export class Session implements AsyncDisposable {
       num_replicas: 1,
       ...config,
     });
+    await untilListed(name, async () => (await this.ask('STREAM.NAMES'))['streams']);
   }
 
   async mirror(name: string, origin: string, config: Json = {}, of: Json = {}): Promise<void> {

@@ -14,6 +14,29 @@ function refusing(err_code: number, description: string): JetStreamAdmin {
   return answering({ error: { code: 500, err_code, description } });
 }
 
+/** A cluster whose meta leader gives these answers to `STREAM.NAMES`, and what it was asked. */
+function listing(...answers: object[]): { admin: JetStreamAdmin; asked: string[] } {
+  const asked: string[] = [];
+  const request = (subject: string): Promise<object> => {
+    asked.push(subject.replace('$JS.API.STREAM.', ''));
+    const answer = subject.endsWith('NAMES') ? answers.shift() : { did_create: true };
+    return Promise.resolve({ json: () => answer });
+  };
+  const settings = resolveSettings({ noContext: true }, {});
+  return { admin: new JetStreamAdmin({ request } as unknown as NatsConnection, settings), asked };
+}
+
+it('a stream counts as created once the meta leader lists it', async () => {
+  const { admin, asked } = listing({ streams: null }, { streams: ['R'] }, { streams: ['R', 'S'] });
+  await expect(admin.createStream({ name: 'S' })).resolves.toEqual({ did_create: true });
+  expect(asked).toEqual(['CREATE.S', 'NAMES', 'NAMES', 'NAMES']);
+});
+
+it('a refused list does not undo a creation', async () => {
+  const { admin } = listing({ error: { code: 503, err_code: 10_008, description: 'unavailable' } });
+  await expect(admin.createStream({ name: 'S' })).resolves.toEqual({ did_create: true });
+});
+
 it('a message is deleted, or was gone already', async () => {
   await expect(answering({ success: true }).deleteMessage('S', 1)).resolves.toBe(true);
   const gone = refusing(10_057, 'no message found');
