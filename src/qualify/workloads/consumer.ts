@@ -79,7 +79,10 @@ export class TestedConsumer implements Client, Changeable {
       deliver_subject: `_INBOX.${randomUUID()}`,
     };
     this.sent = { ...config, ...push, durable_name: name };
-    this.#deliveries = new Deliveries(!hasSources(context.configs()[0]!));
+    this.#deliveries = new Deliveries(
+      !hasSources(context.configs()[0]!),
+      config['flow_control'] === true,
+    );
     this.#plan = plan;
     this.#context = context;
     this.#title = `its consumer ${name}`;

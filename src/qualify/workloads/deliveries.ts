@@ -28,7 +28,7 @@ interface Fate {
   readonly acks: { readonly atMs: number; hasFailed: boolean }[];
   /** When each confirmed one was sent, and when its answer came. */
   readonly confirmations: { readonly sentMs: number; readonly atMs: number }[];
-  /** The deliveries in spite of that. `mayBeLate`: a later push has overtaken it. */
+  /** The deliveries in spite of that. `mayBeLate`: it is a push that can be a former leader's. */
   readonly repeats: {
     readonly ackedMs: number;
     readonly confirmedMs: number;
@@ -71,12 +71,18 @@ export class Deliveries {
   /** The deliveries that came twice under one number. */
   readonly #echoes: { readonly seq: number; readonly atMs: number }[] = [];
   readonly #keepsSequences: boolean;
+  readonly #hasFlowControl: boolean;
   /** The highest sequence whose acknowledgement was confirmed. */
   #confirmedSeq = 0;
 
-  /** @param keepsSequences  whether its stream stores a message under the acknowledged sequence */
-  constructor(keepsSequences: boolean) {
+  /**
+   * @param keepsSequences  whether its stream stores a message under the acknowledged sequence
+   * @param hasFlowControl  a leader then pushes without a quorum, so one that is cut off goes on
+   *   counting beside its successor. Upstream: consumer.go, replicateDeliveries.
+   */
+  constructor(keepsSequences: boolean, hasFlowControl = false) {
     this.#keepsSequences = keepsSequences;
+    this.#hasFlowControl = hasFlowControl;
   }
 
   get messages(): number {
@@ -121,7 +127,8 @@ export class Deliveries {
     [fate.deliveredMs, fate.deliverySeq] = [atMs, deliverySeq];
     // A push follows the messages that were pushed before it, and so the time when they were sent.
     const sinceMs = pulledMs ?? this.newest.sentMs;
-    const mayBeLate = pulledMs === null && deliverySeq <= this.newest.deliverySeq;
+    const mayBeLate =
+      pulledMs === null && (this.#hasFlowControl || deliverySeq <= this.newest.deliverySeq);
     const confirmed = fate.confirmations.findLast((each) => each.atMs < sinceMs);
     if (fate.seqs.has(seq) && confirmed !== undefined)
       fate.repeats.push({

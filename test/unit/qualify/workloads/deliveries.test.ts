@@ -10,8 +10,8 @@ const EMPTY = { held: new Map(), isAcknowledged: () => false };
 const TIMES = { overMs: 100, passedUntilMs: new Disturbances().passedUntilMs };
 
 /** Its message was delivered, and the acknowledgement was confirmed at 20 ms. */
-function confirmed(): Deliveries {
-  const deliveries = new Deliveries(true);
+function confirmed(hasFlowControl = false): Deliveries {
+  const deliveries = new Deliveries(true, hasFlowControl);
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 0 }, 10);
   deliveries.ack(MESSAGE, 10)(20);
   return deliveries;
@@ -45,6 +45,21 @@ it.each([
   expect(symptomsOf(deliveries)).toEqual(symptoms);
   // Without a fault no push overtakes another.
   expect(symptomsOf(deliveries, false, false)).toEqual(sentMs > 20 ? ['redelivered'] : []);
+});
+
+it.each([
+  ['near a fault', 99, true, []],
+  ['without a fault', 99, false, ['redelivered']],
+  ['later than a fault can hold it', 3_000, true, ['redelivered']],
+])('with flow control a push comes again under a new number, %s', (_, atMs, isUpset, symptoms) => {
+  const deliveries = confirmed(true);
+  deliveries.add(
+    { ...MESSAGE, sentMs: 21, seq: 2 },
+    { seq: 2, deliverySeq: 2, pulledMs: null },
+    50,
+  );
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 3, pulledMs: null }, atMs);
+  expect(symptomsOf(deliveries, false, isUpset)).toEqual(symptoms);
 });
 
 it('a push that comes again under an old number is late only as long as a fault can hold it', () => {
