@@ -80,6 +80,13 @@ const KNOWN: readonly KnownBug[] = [
     isLike: ({ symptom, traits }) => symptom === 'overwritten' && !traits.includes('1 replica'),
   },
   {
+    title: 'A message that was never stored is called a duplicate',
+    since: [2, 10, 14],
+    before: [2, 11],
+    isLike: ({ symptom, traits, parts = [] }) =>
+      symptom === 'lost' && parts.includes('duplicates') && !traits.includes('1 replica'),
+  },
+  {
     title: 'A consumer waits for deleted messages',
     before: [2, 14],
     isLike: (finding) =>

@@ -56,6 +56,17 @@ it.each<[Symptom, string, string[], boolean]>([
 });
 
 it.each([
+  ['stream, replicated', '2.10.22', true],
+  ['stream, 1 replica', '2.10.22', false],
+  ['stream, replicated', '2.10.12', false],
+  ['stream, replicated', '2.11.0', false],
+])('a lost duplicate of a %s on %s is a bug of the manual: %s', (traits, version, is) => {
+  const finding = { traits, consumer: null, parts: ['duplicates'], text: '' };
+  const title = knownBugOf({ ...finding, symptom: 'lost' }, version);
+  expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
+});
+
+it.each([
   ['maximum messages exceeded', 'stream, replicated', true],
   ['maximum messages exceeded', 'stream, 1 replica', false],
   ['duplicate', 'stream, replicated', false],
