@@ -27,6 +27,8 @@ type Clients = Omit<ListedStream, 'config'> & {
   readonly pauseMs?: number;
   /** A server restarts in each round. */
   readonly restarts?: boolean;
+  /** The messages of the load in each round. */
+  readonly perRound?: number;
 };
 
 afterEach(() => vi.restoreAllMocks());
@@ -42,7 +44,7 @@ async function run(
   // No look at the servers is shared with a later one.
   vi.spyOn(performance, 'now').mockImplementation(() => (lookedMs += 1_000));
   const config = { name: 'S', subjects: ['s.*'], ...ALLOWED, ...clients.config };
-  const { pauseMs = 0, restarts = false, ...listed } = clients;
+  const { pauseMs = 0, restarts = false, perRound = 1, ...listed } = clients;
   const streams = [{ ...listed, config }];
   const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
   const prng = createPrng(seed);
@@ -82,7 +84,8 @@ async function run(
       model.endFaults();
       for (const consumer of consumers) inspected.push(await consumer.inspect(new Map()));
     }
-    await publisher.publish(publisher.nextSubject(), 16);
+    for (let sent = 0; sent < perRound; sent++)
+      await publisher.publish(publisher.nextSubject(), 16);
     failures = await Promise.all(
       loads.flatMap(({ atOnce, step }) =>
         Array.from({ length: round < ROUNDS ? atOnce : 1 }, step),
@@ -272,6 +275,11 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['calls the load a duplicate', 'misreported', {}],
   ['stores what it has no room for', 'misreported', {}],
   ['stores what it has no room for', 'misreported', { config: { retention: 'workqueue' } }],
+  [
+    'deletes only new messages',
+    'revived',
+    { config: { deny_purge: true }, workloads: ['deletes'], perRound: 20 },
+  ],
   ['finds only the newest message', 'misreported', { workloads: ['deletes'] }],
   ['purges one message at most', 'unavailable', { workloads: ['deletes'], pauseMs: 1 }],
   [

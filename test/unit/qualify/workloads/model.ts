@@ -160,6 +160,13 @@ export class Model {
       return Promise.reject(new LockstepError('timeout', REFUSAL));
     if (seq < this.#last && this.messages.has(seq) && this.#has('finds only the newest message'))
       return Promise.resolve(false);
+    if (
+      this.isLossy &&
+      seq < this.#last - 60 &&
+      this.messages.has(seq) &&
+      this.#has('deletes only new messages')
+    )
+      return Promise.resolve(true);
     if (this.isLossy && this.#has('deletes what it does not find'))
       return this.#ask(() => this.messages.delete(seq)).then(() => false);
     return this.#ask(
