@@ -201,9 +201,10 @@ export class ServerInjector {
     this.ended.add(slot);
     if (losesDisk) this.wiped.add(slot);
     streams.gone(slot);
+    const known = server.failures.size;
     await end(server);
-    if (server.failure !== null) {
-      const text = `nats-server ${server.name} ${server.failure}`;
+    for (const failure of [...server.failures.values()].slice(known)) {
+      const text = `nats-server ${server.name} ${failure}`;
       onEvent({ kind: 'violation', property: 'orderly stop', slot, seq: null, text, atMs: now() });
     }
     if (losesDisk) rmSync(server.storeDir, { recursive: true, force: true });

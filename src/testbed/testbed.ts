@@ -107,11 +107,13 @@ export class Testbed implements FaultedServers, AsyncDisposable {
   }
 
   get crashes(): Crash[] {
-    return this.servers.servers.flatMap(({ name, died, hasCrashed, failure }): Crash[] => {
-      const text = failure ?? died;
-      const blame = failure !== null || hasCrashed ? 'cluster' : 'machine';
-      const kind = failure?.split(':')[0] ?? 'ends by itself';
-      return text === null ? [] : [{ server: name, blame, hasDied: died !== null, kind, text }];
+    return this.servers.servers.flatMap(({ name: server, died, hasCrashed, failures }) => {
+      const all = [...failures].map(([kind, text]): Crash => {
+        return { server, blame: 'cluster', hasDied: false, kind, text };
+      });
+      if (died === null) return all;
+      const blame = hasCrashed ? 'cluster' : 'machine';
+      return [...all, { server, blame, hasDied: true, kind: 'ends by itself', text: died }];
     });
   }
 

@@ -75,8 +75,8 @@ export class NatsServer implements AsyncDisposable {
   readonly #options: ServerOptions;
   /** @internal The program of the next start. */
   binary: string;
-  /** @internal How a start or an orderly stop went wrong by the server's own fault. */
-  failure: string | null = null;
+  /** @internal How starts and orderly stops went wrong by the server's own fault: the first text of each kind. */
+  readonly failures = new Map<string, string>();
   #ports: Ports | null = null;
   #process: OwnedProcess | null = null;
   /** Resolves when the last queued stop or restart is over; null: none is in progress. */
@@ -370,7 +370,7 @@ export class NatsServer implements AsyncDisposable {
     const refusal = server.refused && this.#ports === null ? this.#config!.refusalIn(log) : null;
     if (signal?.aborted !== true && refusal === null) this.keep();
     refuseIfEnded(signal);
-    if (server.refused && !isPortTaken) this.failure ??= `does not start: ${lastWordsIn(log)}`;
+    if (server.refused && !isPortTaken) this.#noteFailure('does not start', log);
     if (refusal !== null) throw refusal;
     const reason = ended ?? `takes no connections after ${START_WITHIN_MS} ms`;
     throw new LockstepError('harness', `nats-server ${reason}; ${this.logFile}: ${endOf(log)}`);
@@ -403,10 +403,15 @@ export class NatsServer implements AsyncDisposable {
     const logged = textIn(this.logFile).length;
     const shutdown = await this.#end(signal, withinMs);
     const log = textIn(this.logFile).slice(logged).trimEnd();
-    if (shutdown === 'killed') this.failure ??= `does not stop within ${withinMs / 1_000} s`;
+    if (shutdown === 'killed') this.#noteFailure(`does not stop within ${withinMs / 1_000} s`);
     // Before 2.11 a server exits with 1 after SIGTERM, so its log decides.
     else if (shutdown === 'failed' && (CRASH.test(log) || !log.includes(IN_ORDER)))
-      this.failure ??= `crashed while it stopped: ${lastWordsIn(log)}`;
+      this.#noteFailure('crashed while it stopped', log);
+  }
+
+  #noteFailure(kind: string, log?: string): void {
+    if (this.failures.has(kind)) return;
+    this.failures.set(kind, log === undefined ? kind : `${kind}: ${lastWordsIn(log)}`);
   }
 
   /** Undefined: it was not running. */

@@ -101,7 +101,7 @@ onServer('server: one process', () => {
     rmSync(log!, { recursive: true });
   });
 
-  it('a panic after its last line is a crash', async () => {
+  it('a panic after its last line is a crash, and hides no later failure', async () => {
     const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));
     const binary = join(dir, 'nats-server');
     const script = [
@@ -114,7 +114,10 @@ onServer('server: one process', () => {
     await using server = await NatsServer.start({ binary });
     await server.stop();
     expect(server.log).toContain('Server Exiting');
-    expect(server.failure).toBe('crashed while it stopped: panic: planted');
+    expect([...server.failures.values()]).toEqual(['crashed while it stopped: panic: planted']);
+    writeFileSync(binary, '#!/bin/sh\necho "[FTL] planted"\nexit 1');
+    await expect(server.restart()).rejects.toMatchObject({ code: 'harness' });
+    expect([...server.failures.keys()]).toEqual(['crashed while it stopped', 'does not start']);
     rmSync(dir, { recursive: true });
   });
 
