@@ -30,10 +30,10 @@ export class Alterations {
 
   get obstacles(): Obstacle[] {
     return Object.entries(this.#altered).flatMap(([part, seqs]) =>
-      proven('changed', [...seqs.values()], (seq, amount) => {
+      proven('changed', part, [...seqs.values()], (seq, amount) => {
         const what = `${counted(amount, 'message')} with other ${part}`;
         return `it gave back ${what}, the first is ${grouped(seq)}`;
-      }).map((each) => ({ ...each, parts: [part] })),
+      }),
     );
   }
 

@@ -5,6 +5,7 @@ import { Admission, type Clusters } from './admission.js';
 import { findingsOf, type Finding } from './findings.js';
 import type { StreamsPlan } from './plan.js';
 import { gapOf, runStreams, type StreamsRun } from './run.js';
+import type { RunOptions } from './runner.js';
 import type { Untested } from './untested.js';
 
 export interface CellRun {
@@ -18,7 +19,7 @@ export interface CellRun {
 }
 
 /** The runs of one scenario on one setup. */
-export interface Cell {
+export interface Cell extends Pick<RunOptions, 'compared'> {
   readonly setup: ServerSetup;
   /** In the order of their seeds. */
   readonly runs: CellRun[];
@@ -62,7 +63,8 @@ export class CellRunner {
   }
 
   async #run({ cell, planOf, seed, onFailure }: Planned, signal: AbortSignal): Promise<CellRun> {
-    const run = await runStreams(planOf(seed), { setup: cell.setup, signal }).catch(
+    const { setup, compared } = cell;
+    const run = await runStreams(planOf(seed), { setup, compared, signal }).catch(
       (error: unknown) => void (cell.refusal = error),
     );
     this.ended++;

@@ -21,6 +21,10 @@ import type { Obstacle } from './symptoms.js';
 export const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
 type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 
+/** The part of every difference from the ledger. */
+export const MESSAGES = 'messages';
+/** The parts of a loss that was not repaired. */
+export const LOST = [MESSAGES, 'for good'];
 /** The part of a loss that no replica can make good. */
 const EVERYWHERE = 'every replica';
 
@@ -103,13 +107,13 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     if (shortfall === null) continue;
     const { count: amount, ...range } = shortfall;
     const text = `${copy.server} lost ${counted(amount, 'message')} of ${groupedRange(range)}`;
-    differences.addUnnamed({ symptom: 'lost', amount, text });
+    differences.addUnnamed({ symptom: 'lost', amount, parts: LOST, text });
   }
   for (const server of whole) {
     const gap = lossesOn(server).gapOf(server);
     if (gap === null) continue;
     const text = `${server} lacked ${counted(gap.count, 'message')} for ${duration(gap.forMs, 0)}`;
-    differences.addUnnamed({ symptom: 'lost', amount: gap.count, text });
+    differences.addUnnamed({ symptom: 'lost', amount: gap.count, parts: [MESSAGES], text });
   }
   const { matched, overtaken, lost } = counts;
   const removed = counts.removed + overtaken;
@@ -175,9 +179,10 @@ function withCopiedMarkers(expectation: Expectation, entries: readonly Placed[])
   };
 }
 
-/** The part of a loss that consists of these messages, which no replica has. */
-export function everywhere({ length }: readonly unknown[]): Pick<Difference, 'parts' | 'amounts'> {
-  return length === 0 ? {} : { parts: [EVERYWHERE], amounts: { [EVERYWHERE]: length } };
+/** The parts of a loss of which no replica has these messages. */
+export function lostParts({ length }: readonly unknown[]): Pick<Difference, 'parts' | 'amounts'> {
+  if (length === 0) return { parts: LOST };
+  return { parts: [...LOST, EVERYWHERE], amounts: { [EVERYWHERE]: length } };
 }
 
 /** The subject of a workload's message tells which client has lost it. */
@@ -351,7 +356,10 @@ class Differences {
       const more = example === undefined && ranges.length > RANGES_SHOWN ? ', …' : '';
       const shared = distinct.size < seqs.length ? ' (some share a sequence)' : '';
       const text = `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}${shared}`;
-      const parts = symptom === 'lost' && everywhere(seqs.filter((seq) => this.nowhere.has(seq)));
+      const parts =
+        symptom === 'lost'
+          ? lostParts(seqs.filter((seq) => this.nowhere.has(seq)))
+          : { parts: [MESSAGES] };
       return { symptom, amount: seqs.length, ...parts, text };
     });
     const rank = ({ symptom }: Difference): number => DATA_SYMPTOMS.indexOf(symptom);

@@ -54,8 +54,10 @@ export function rowsOf(
   scenarios: readonly ComparedScenario[],
   { binary: old, upgradeTo: next, sealed }: ServerSetup & { readonly upgradeTo: string },
 ): Row[] {
-  const cell = (binary: string, upgradeTo?: string): Cell =>
-    emptyCell({ binary, upgradeTo, sealed });
+  const cell = (binary: string, upgradeTo?: string): Cell => ({
+    ...emptyCell({ binary, upgradeTo, sealed }),
+    compared: [old, next],
+  });
   const bothWays = (name: string, planOf: Row['planOf']): Row[] => [
     {
       name: `${name}: upgrade`,
@@ -110,7 +112,7 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
       const failed = next.runs.map(outcomeOf).filter(hasFailed);
       if (failed.length === 0) return;
       // These pairs are needed in any case, so they do not wait for the first ones.
-      const length = Math.min(maxRuns, PAIRS_AFTER_FAILURE) - seeds.length;
+      const length = Math.min(maxRuns, PAIRS_AFTER_FAILURE);
       const more = Array.from({ length }, (_, at) => failed[at % failed.length]!.seed);
       await runner.add([...seeds.map((seed) => runOf(old, seed)), ...more.flatMap(pairOf)], signal);
       seeds = assessRow(row, rules).more;
@@ -144,21 +146,25 @@ export function assessRow(
 }
 
 /**
- * A finding has nothing to be compared with if the other run left its stream undecided. That is a gap,
- * unless the other version has decided the stream with that seed, or shows the same with another.
+ * A finding has nothing to be compared with if the other run left its stream undecided, or for a crash
+ * all its streams. That is a gap, unless the other version shows the same in another run: with that
+ * seed, if it has decided the stream with it.
  */
 export function pairsOf({ cells: [old, next] }: Row): [old: CellRun, next: CellRun][] {
   const beside = (run: CellRun, at: number, { runs }: Cell): CellRun => {
     const decides = ({ decided }: CellRun, { stream }: Finding): boolean =>
-      stream === null || decided.includes(stream);
-    const isMatched = (finding: Finding, other: CellRun): boolean => {
-      if (other.seed === run.seed) return decides(other, finding);
-      const { amounts } = outcomeOf(other);
-      const own = outcomeOf({ ...run, findings: [finding] }).amounts;
-      return [...own].every(([key, amount]) => amount < LARGER * (amounts.get(key) ?? 0));
+      stream === null ? decided.length > 0 : decided.includes(stream);
+    const isMatched = (finding: Finding): boolean => {
+      const own = [...outcomeOf({ ...run, findings: [finding] }).amounts];
+      const repeats = runs.filter((other) => other.seed === run.seed && decides(other, finding));
+      return (repeats.length > 0 ? repeats : runs)
+        .map(outcomeOf)
+        .some(({ amounts }) =>
+          own.every(([key, amount]) => amount < LARGER * (amounts.get(key) ?? 0)),
+        );
     };
     const findings = run.findings.filter((each) => decides(runs[at]!, each));
-    const alone = run.findings.find((each) => !runs.some((other) => isMatched(each, other)));
+    const alone = run.findings.find((each) => !findings.includes(each) && !isMatched(each));
     const gap =
       alone && `${alone.symptom} on ${subjectOf(alone)}, which the other version left undecided`;
     return { ...run, findings, gap: run.gap ?? gap ?? null };

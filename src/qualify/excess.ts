@@ -142,9 +142,9 @@ export function oversized(
       message.seq !== null &&
       configsAt(message, periods).every((each) => message.size > limitOf(each, 'max_msg_size')),
   );
-  return proven('lingering', large, (_, amount) => {
+  return proven('lingering', 'max_msg_size', large, (_, amount) => {
     return `it has taken ${counted(amount, 'message')} beyond its max_msg_size`;
-  }).map((each) => ({ ...each, parts: ['max_msg_size'] }));
+  });
 }
 
 function refusingKeys(config: Json): Limit[] {

@@ -38,8 +38,8 @@ const KNOWN: readonly KnownBug[] = [
   },
   {
     title: 'A refused compare-and-set is stored',
-    isLike: ({ symptom, traits, parts = [] }) =>
-      symptom === 'misreported' && parts.length === 0 && !traits.includes('1 replica'),
+    isLike: ({ traits, parts = [] }) =>
+      parts.includes('conflicts') && !traits.includes('1 replica'),
   },
   {
     title: 'A full stream stores what it refused',

@@ -3,7 +3,7 @@ import { maxOf, minOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { counted, grouped, listed } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
-import type { Checked } from './check.js';
+import { LOST, type Checked } from './check.js';
 import { hasSources, isQueue, limitOf } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Copy } from './losses.js';
@@ -14,7 +14,7 @@ import { CONFIRM_AFTER_MS, type JudgeOptions, type Reading } from './stream-copi
 import { symptomOf, undecided, type Reason } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Seen } from './workloads/workload.js';
-import { proven, type Obstacle } from './symptoms.js';
+import { behindBy, proven, type Obstacle } from './symptoms.js';
 
 /** A single report may come from a store that is being rebuilt. */
 const REPORTS = 2;
@@ -138,7 +138,8 @@ export function setBacks(
     const latest = own.slice(-REPORTS).filter(({ atMs }) => atMs > readMs);
     const last = maxOf(latest.map((each) => each.last));
     const text = `${server} went back from ${grouped(before)} to ${grouped(last)} after it was read`;
-    return latest.length === REPORTS && last < before ? [{ symptom: 'behind', text }] : [];
+    const hasFallen = latest.length === REPORTS && last < before;
+    return hasFallen ? [{ symptom: 'behind', ...behindBy(before - last), text }] : [];
   });
 }
 
@@ -155,7 +156,7 @@ export function lossesSince(
     const { length: required } = [...held.keys()].filter((seq) => removedMs(seq) === Infinity);
     const amount = required - maxOf(latest.map(({ messages }) => messages));
     const text = `${server} lost ${counted(amount, 'message')} after it was read`;
-    return amount > 0 ? [{ symptom: 'lost', amount, text }] : [];
+    return amount > 0 ? [{ symptom: 'lost', amount, parts: LOST, text }] : [];
   });
 }
 
@@ -172,7 +173,9 @@ function absenceOf(
   const text = `${title} disappeared from ${listed(absent)} after it was checked`;
   const isGone = servers.every((server) => absent.includes(server));
   return [
-    isGone ? { symptom: 'vanished', text } : { symptom: 'behind', amount: absent.length, text },
+    isGone
+      ? { symptom: 'vanished', parts: ['every replica'], text }
+      : { symptom: 'behind', amount: absent.length, parts: ['copies'], text },
   ];
 }
 
@@ -197,7 +200,7 @@ export function beyondLedger(
     const { last = 0 } = watch.sightings.get(server)?.at(-1) ?? {};
     const text = `${server} reports ${grouped(last)} as its last sequence, and the last acknowledged one is ${grouped(acknowledged)}`;
     const amount = last - acknowledged - open;
-    return amount > 0 ? [{ symptom: 'misreported', amount, parts: ['counts'], text }] : [];
+    return amount > 0 ? [{ symptom: 'misreported', amount, parts: ['last sequence'], text }] : [];
   });
 }
 
@@ -220,7 +223,7 @@ export function goneAfterReading(
       !held.has(message) &&
       passedUntilMs(message.sentMs) < newestMs,
   );
-  return proven('diverged', gone, ({ subject }, amount) => {
+  return proven('diverged', 'unanswered messages', gone, ({ subject }, amount) => {
     return `it lacks ${counted(amount, 'unanswered message')} that it gave out, the first on ${subject}`;
   });
 }

@@ -112,7 +112,8 @@ export class Leftovers {
     const seq = await this.#options.admin.firstStored(this.#stream.name, this.#spent);
     if (seq === null) return null;
     const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
-    return { symptom: 'lingering', amount: this.#spent.length - this.#spent.indexOf(seq), text };
+    const amount = this.#spent.length - this.#spent.indexOf(seq);
+    return { symptom: 'lingering', amount, parts: ['spent messages'], text };
   }
 
   /**

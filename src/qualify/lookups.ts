@@ -69,9 +69,14 @@ export class Lookups {
       ({ subject, seq }: Miss, amount: number): string =>
         `${what} of ${counted(amount, 'subject')}: the first is ${grouped(seq)} on ${subject}`;
     return [
-      ...proven('changed', wrong, textOf('it gives a message that it never stored as the last')),
-      ...proven('misreported', stale, textOf('it misreads the last message')),
-    ].map((each) => ({ ...each, parts: ['subjects'] }));
+      ...proven(
+        'changed',
+        'subjects',
+        wrong,
+        textOf('it gives a message that it never stored as the last'),
+      ),
+      ...proven('misreported', 'subjects', stale, textOf('it misreads the last message')),
+    ];
   }
 
   /** @param seq  of the message that the read should have given; 0: none */

@@ -26,10 +26,10 @@ export function unevenMarkers(
         keepsAll && seq <= before.last && newest.get(subject) === seq && !markers.has(seq),
     );
     return [
-      ...proven('changed', other, ([seq], amount) => {
+      ...proven('changed', 'marker subjects', other, ([seq], amount) => {
         return `${server} has ${counted(amount, 'delete marker')} on other subjects than another replica, such as ${grouped(seq)}`;
       }),
-      ...proven('diverged', lacking, ([seq], amount) => {
+      ...proven('diverged', 'markers', lacking, ([seq], amount) => {
         return `${server} lacks ${counted(amount, 'delete marker')} of another replica, such as ${grouped(seq)}`;
       }),
     ];
@@ -50,7 +50,7 @@ export function inventedMarkers(
   const wrong = [...markers].filter(
     ([seq, { readMs = Infinity }]) => isTaken(seq) || (seq > last && readMs < dueMs),
   );
-  return proven('changed', wrong, ([seq], amount) => {
+  return proven('changed', 'invented markers', wrong, ([seq], amount) => {
     return `it gave out ${counted(amount, 'delete marker')} that it does not have, the first is ${grouped(seq)}`;
   });
 }

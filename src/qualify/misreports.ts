@@ -12,15 +12,15 @@ export function storedRefusals(refused: readonly Refused[], seqOf: Seen['seqOf']
     const seq = seqOf(message);
     return seq === null ? [] : { seq, response };
   });
-  return proven('misreported', stored, ({ seq, response }, amount) => {
+  return proven('misreported', 'refusals', stored, ({ seq, response }, amount) => {
     return `it has stored ${counted(amount, 'message')} that it did not accept, the first as ${grouped(seq)} (${response})`;
-  }).map((each) => ({ ...each, parts: ['refusals'] }));
+  });
 }
 
 /** A client takes the answer "duplicate" for a success, and does not send the message again. */
 export function falseDuplicates(refused: readonly Refused[], seqOf: Seen['seqOf']): Obstacle[] {
   const lost = refused.filter(({ message, isOriginal }) => isOriginal && seqOf(message) === null);
-  return proven('lost', lost, ({ message }, amount) => {
+  return proven('lost', 'false duplicates', lost, ({ message }, amount) => {
     const what = `${counted(amount, 'new message')} that it called a duplicate`;
     return `it lacks ${what}, the first on ${message.subject}`;
   });
@@ -44,10 +44,10 @@ export function misnumbered(
   );
   const late = seqs.filter((seq, at) => seq > (seqs[at + 1] ?? Infinity));
   return [
-    ...proven('shifted', early, (seq, amount) => {
+    ...proven('shifted', 'first_seq', early, (seq, amount) => {
       return `it has stored ${counted(amount, 'message')} below its first_seq, the first as ${grouped(seq)}`;
     }),
-    ...proven('shifted', late, (seq, amount) => {
+    ...proven('shifted', 'order', late, (seq, amount) => {
       const what = `${counted(amount, 'message')} behind a later one of the same connection`;
       return `it has stored ${what}, the first as ${grouped(seq)}`;
     }),
@@ -84,7 +84,7 @@ export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boo
     return toClients ? refuted({ ...copy, ...toClients, server }, mayRemove, hasMarkers) : [];
   const text = `${server} reports ${grouped(wrongLast)} as its last sequence, and is at ${grouped(before.last)}`;
   const amount = Math.abs(wrongLast - before.last);
-  return [{ symptom: 'misreported', amount, parts: ['counts'], text }];
+  return [{ symptom: 'misreported', amount, parts: ['last sequence'], text }];
 }
 
 /** What a message takes in a store. */
@@ -123,13 +123,15 @@ function refuted(
   hasMarkers: boolean,
 ): Obstacle[] {
   const first = minOf(held.keys());
+  const ofFirst: Obstacle[] = [];
   if (first < before.first) {
     const text = `${server} reports ${grouped(before.first)} as its first message, and holds ${grouped(first)}`;
-    return [{ symptom: 'misreported', parts: ['counts'], text }];
+    const amount = before.first - first;
+    ofFirst.push({ symptom: 'misreported', amount, parts: ['first sequence'], text });
   }
   const stayed = mayRemove ? after.messages - (after.last - before.last) : before.messages;
-  if (before.messages >= held.size && (hasMarkers || stayed <= held.size)) return [];
+  if (before.messages >= held.size && (hasMarkers || stayed <= held.size)) return ofFirst;
   const text = `${server} reports ${counted(before.messages, 'message')}, and holds ${grouped(held.size)}`;
   const amount = Math.abs(before.messages - held.size);
-  return [{ symptom: 'misreported', amount, parts: ['counts'], text }];
+  return [...ofFirst, { symptom: 'misreported', amount, parts: ['counts'], text }];
 }

@@ -19,6 +19,8 @@ const FAILURES_MIN = 10;
 /** Well beyond the longest ack wait of a run. */
 const DELIVERED_WITHIN_MS = 5_000;
 const WHOLE = 'of its load';
+/** The part that counts the pauses beside the longest one. */
+const FURTHER = 'further pauses';
 
 export interface PauseRules {
   readonly calms: readonly Span[];
@@ -45,14 +47,19 @@ interface Due extends Attempt {
 export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   /** @param outlastsLoad  false: what is due at the end of the load may have to wait until limits are lifted */
   const stalled = (duties: readonly Duty[], outlastsLoad = stream.origin === null): Obstacle[] =>
-    duties.flatMap(({ attempts, text, ...rest }) => {
+    duties.flatMap(({ attempts, text, parts, ...rest }) => {
+      const inCalms = rules.calms.flatMap((calm) => rowsMs(attempts, calm, rules));
       const ms = maxOf([
-        ...rules.calms.map((calm) => longestRowMs(attempts, calm, rules)),
+        0,
+        ...inCalms,
         ...(outlastsLoad ? [lastRowMs(attempts, rules), laterRowMs(attempts, rules)] : []),
       ]);
-      const amount = Math.round(ms / 1_000);
-      const found = { ...rest, amount, text: `for ${duration(ms)} without a fault ${text}` };
-      return ms > rules.limitMs ? { ...found, isFinal: true } : [];
+      if (ms <= rules.limitMs) return [];
+      const further = inCalms.filter((each) => each > rules.limitMs).length - 1;
+      const extent =
+        further > 0 ? { parts: [...parts, FURTHER], amounts: { [FURTHER]: further } } : { parts };
+      const found = { ...rest, ...extent, amount: Math.ceil(ms / 1_000), isFinal: true };
+      return { ...found, text: `for ${duration(ms)} without a fault ${text}` };
     });
   const inputs = stream.origin === null ? [stream] : stream.origins;
   const isSelected = (message: Published): boolean => stream.subjectOf(message) !== null;
@@ -221,23 +228,25 @@ function advancesIn({ watch, markers }: TestedStream): number[] {
   return timesMs;
 }
 
-function longestRowMs(attempts: readonly Due[], calm: Span, rules: PauseRules): number {
+/** The length of each row of failures. */
+function rowsMs(attempts: readonly Due[], calm: Span, rules: PauseRules): number[] {
   const own = attempts.filter(({ atMs }) => atMs >= calm.fromMs && atMs < calm.untilMs);
   const end: Due = { atMs: calm.untilMs, hasFailed: false };
-  let [row, isDue, longestMs] = [[] as Due[], false, 0];
+  const lengthsMs: number[] = [];
+  let [row, isDue] = [[] as Due[], false];
   for (const each of [...own.sort((one, other) => one.atMs - other.atMs), end]) {
     const last = row.at(-1) ?? each;
     // The messages that waited may all be gone by the time of the next one.
     const isGone = !isDue && last.staysDue === false && each.atMs - last.atMs > DELIVERED_WITHIN_MS;
     if (!each.hasFailed || isGone) {
       if (row.length >= FAILURES_MIN)
-        longestMs = Math.max(longestMs, lengthMs(row[0]!.atMs, (isDue ? each : last).atMs, rules));
+        lengthsMs.push(lengthMs(row[0]!.atMs, (isDue ? each : last).atMs, rules));
       [row, isDue] = [[], false];
     }
     if (each.hasFailed) row.push(each);
     isDue ||= each.staysDue === true && each.hasFailed;
   }
-  return longestMs;
+  return lengthsMs;
 }
 
 /** The row that outlasts the load, whose end is no fault. If it never ends, the recovery reports that. */
@@ -267,7 +276,8 @@ function lastRowMs(attempts: readonly Due[], rules: PauseRules): number {
 function laterRowMs(attempts: readonly Due[], rules: PauseRules): number {
   const own = attempts.filter(({ hasFailed, staysDue }) => !hasFailed || staysDue === true);
   const endsMs = own.flatMap(({ atMs, hasFailed }) => (hasFailed || atMs === Infinity ? [] : atMs));
-  return longestRowMs(own, { fromMs: rules.overMs, untilMs: maxOf([0, ...endsMs]) }, rules);
+  const after = { fromMs: rules.overMs, untilMs: maxOf([0, ...endsMs]) };
+  return maxOf([0, ...rowsMs(own, after, rules)]);
 }
 
 function lengthMs(fromMs: number, untilMs: number, { lateMsAt }: PauseRules): number {

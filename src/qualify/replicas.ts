@@ -18,7 +18,7 @@ import { EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
 import { Room } from './room.js';
 import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
-import type { Obstacle } from './symptoms.js';
+import { behindBy, countedParts, type Obstacle } from './symptoms.js';
 import { SKIPPABLE } from './untested.js';
 import type { Seen } from './workloads/workload.js';
 
@@ -99,7 +99,7 @@ export class Replicas {
       const { missing, end } = arrivals;
       if (missing.length === 0) return this.#replicasAt(end, this.#serversOf(info));
       const text = `it does not get the newest message of ${listed(missing)}`;
-      return { symptom: 'stuck', text };
+      return { symptom: 'stuck', amount: missing.length, parts: ['sources'], text };
     };
     // A further message that only pushes on the one before it is no progress.
     const progressOf = (): number =>
@@ -189,7 +189,7 @@ export class Replicas {
     if (obstacle === null || origin === null || state.last_seq >= end) return obstacle;
     const reports = `lag ${reported?.lag ?? 'unknown'} and ${reported?.error ?? 'no error'}`;
     const text = `it stays at ${grouped(state.last_seq)} of ${grouped(end)}, with ${reports}`;
-    return { symptom: 'stuck', text };
+    return { symptom: 'stuck', ...behindBy(end - state.last_seq), text };
   }
 
   /** Notes the servers once they all have this sequence. Other settings do not keep them from being read. */
@@ -205,7 +205,9 @@ export class Replicas {
     const copies = this.#options.monitor.copiesOf(this.#stream.name);
     const absent = servers.filter((server) => !copies.has(server));
     const text = `it has no copy on ${listed(absent)}`;
-    return absent.length === 0 ? null : { symptom: 'behind', amount: absent.length, text };
+    return absent.length === 0
+      ? null
+      : { symptom: 'behind', amount: absent.length, parts: ['copies'], text };
   }
 
   #behind(end: number, servers: readonly string[]): Obstacle | null {
@@ -215,7 +217,7 @@ export class Replicas {
     const least = minOf(behind.map((server) => copies.get(server)?.last ?? 0));
     const stay = behind.length === 1 ? 'stays' : 'stay';
     const text = `${listed(behind)} ${stay} at ${grouped(least)} of ${grouped(end)}`;
-    return { symptom: 'behind', amount: behind.length, text };
+    return { symptom: 'behind', amount: behind.length, ...behindBy(end - least), text };
   }
 
   /**
@@ -251,8 +253,8 @@ export class Replicas {
 /** @param keys  by server */
 function outdatedOf(keys: ReadonlyMap<string, readonly string[]>, verb: string): Obstacle | null {
   if (keys.size === 0) return null;
-  const parts = [...new Set([...keys.values()].flat())].map(plain);
-  const names = listed(parts);
+  const extent = countedParts([...keys.values()].flat().map(plain));
+  const names = listed(extent.parts);
   const text = `its copy on ${listed([...keys.keys()])} ${verb} other settings than were set: ${names}`;
-  return { symptom: 'outdated', amount: keys.size, parts, text };
+  return { symptom: 'outdated', amount: keys.size, ...extent, text };
 }

@@ -55,7 +55,12 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     upgradeTo: upgrades ? await versionOf(upgradeTo!) : null,
   };
   checkSystemRoutes(plan, versions.version);
-  const runner = new Runner(plan, options, followersReport(Object.values(versions)));
+  const compared = await Promise.all((options.compared ?? []).map((each) => versionOf(each)));
+  const runner = new Runner(
+    plan,
+    options,
+    followersReport([...Object.values(versions), ...compared]),
+  );
   await runner.run();
   const { reasons, faults, streams, blocks, endedOn, unhealthy, serverFiles } = runner;
   const untested = untestedOf(plan, runner, runner.topics, runner.hasFollowerStates);

@@ -42,6 +42,8 @@ export interface RunReason extends Reason {
 
 export interface RunOptions {
   readonly setup: ServerSetup;
+  /** The programs of a comparison. The run makes only the checks that all of them allow. */
+  readonly compared?: readonly string[] | undefined;
   readonly signal: AbortSignal;
   readonly onPhase?: (phase: RunPhase) => void;
   /** Called with what the check has waited for longest; null: nothing. */

@@ -67,7 +67,8 @@ export function assess(pairs: readonly Pair[], { rows, maxRuns, apart = 0 }: Rul
   const needed = worse.length === 0 ? Math.min(maxRuns, PAIRS_AFTER_FAILURE) : PAIRS_TO_LEVEL;
   // Other seeds have other faults, so a bug that was fixed there does not make up for these.
   const open = suspect === null ? oftenWorse(pairs, apart) : [];
-  const isLevel = suspect === null && pairs.length >= needed;
+  const adjacent = pairs.length - apart;
+  const isLevel = suspect === null && adjacent >= needed;
   if (isLevel && open.length === 0) {
     if (pairs.some(([, next]) => hasFailed(next))) return final('fails on both');
     const isBetter =
@@ -80,9 +81,8 @@ export function assess(pairs: readonly Pair[], { rows, maxRuns, apart = 0 }: Rul
   // A seed chooses the faults, so those that showed the difference are repeated.
   const telling = (worse.length > 0 ? worse : failed).map(([{ seed }]) => seed);
   const seeds = isLevel ? open.map(({ seed }) => seed) : [...new Set(telling)];
-  const wanted =
-    pairs.length < PAIRS_AFTER_FAILURE ? PAIRS_AFTER_FAILURE : pairs.length + PAIRS_AT_ONCE;
-  const length = Math.min(wanted, maxRuns + apart) - pairs.length;
+  const wanted = adjacent < PAIRS_AFTER_FAILURE ? PAIRS_AFTER_FAILURE : adjacent + PAIRS_AT_ONCE;
+  const length = Math.min(wanted, maxRuns) - adjacent;
   const more = Array.from({ length }, (_, at) => seeds[(pairs.length + at) % seeds.length]!);
   return { result: 'undecided', suspect: suspect ?? open[0]?.symptom ?? null, more };
 }

@@ -5,7 +5,7 @@
  */
 import { maxOf, pushAll, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { EARLIER, everywhere, type Checked, type Difference } from './check.js';
+import { EARLIER, LOST, lostParts, MESSAGES, type Checked, type Difference } from './check.js';
 import type { Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
@@ -78,7 +78,7 @@ export function checkSources(
       const [first] = lost.values();
       if (first === undefined) continue;
       const text = `${server} lacks ${counted(lost.size, 'stored message')} of ${name}, the first is ${grouped(first)} there`;
-      const parts = everywhere([...lost.keys()].filter((each) => !anywhere.has(each)));
+      const parts = lostParts([...lost.keys()].filter((each) => !anywhere.has(each)));
       differences.push({ symptom: 'lost', amount: lost.size, ...parts, text });
     }
     if (counts.lost === lostBefore) pushAll(differences, hiddenIn(copy));
@@ -144,6 +144,7 @@ function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Differ
         return {
           symptom: 'lost',
           amount,
+          parts: LOST,
           text: `${server} lost ${counted(amount, 'message')} ${which}`,
         };
       });
@@ -171,7 +172,7 @@ function wrongIn({ server, held }: Copy, other: Copy): Difference[] {
     const { length: amount, 0: first } = seqs[symptom];
     if (first === undefined) return [];
     const text = `${server} holds ${counted(amount, 'message')} ${how[symptom]}, the first is ${grouped(first)}`;
-    return { symptom, amount, text };
+    return { symptom, amount, parts: [MESSAGES], text };
   });
 }
 
@@ -184,5 +185,5 @@ function reorderedIn({ server, held }: Copy, { name, selected, found }: Source):
   if (first === undefined) return [];
   const what = `${counted(amount, 'message')} of ${name} after a later one`;
   const text = `${server} holds ${what}, the first is ${grouped(first)} there`;
-  return [{ symptom: 'shifted', amount, text }];
+  return [{ symptom: 'shifted', amount, parts: ['order'], text }];
 }

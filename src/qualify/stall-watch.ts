@@ -9,7 +9,7 @@ import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import type { StallLimits } from './plan.js';
 import type { TestedStream } from './stream.js';
-import { VERDICTS, type Obstacle } from './symptoms.js';
+import type { Obstacle } from './symptoms.js';
 
 export interface RecoveryOptions {
   readonly admin: JetStreamAdmin;
@@ -51,7 +51,11 @@ export class StallWatch {
     if (error !== API_ERROR.streamNotFound && !hasNoCopy)
       return { symptom: 'unavailable', ...extent, text };
     const last = grouped(monitor.furthest(name).last);
-    return { symptom: 'vanished', text: `no server has it; it had reached ${last}` };
+    return {
+      symptom: 'vanished',
+      parts: ['every replica'],
+      text: `no server has it; it had reached ${last}`,
+    };
   }
 
   readonly stored = (): number =>
@@ -87,13 +91,7 @@ export class StallWatch {
       if (progress > best.progress) best = { progress, atMs: now() };
       if (startedMs > best.atMs + stallAtMostMs) {
         onWait?.(stream.name, null);
-        // A comparison must not take it for a short pause.
-        const isBare = VERDICTS[obstacle.symptom] === 'stalled' && obstacle.parts === undefined;
-        return {
-          ...obstacle,
-          ...(isBare && { parts: ['to the end'] }),
-          text: `after ${duration(stallAtMostMs)} ${obstacle.text}`,
-        };
+        return { ...obstacle, text: `after ${duration(stallAtMostMs)} ${obstacle.text}` };
       }
       await passes(POLL_MS, signal);
       refuseIfEnded(signal);

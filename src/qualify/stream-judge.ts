@@ -329,7 +329,7 @@ function expiresSoon({ config, hasMarkers }: TestedStream): boolean {
   return limitOf(config, 'max_age') / 1e6 <= SHORT_AGE_MS && !hasMarkers;
 }
 
-function isExcess({ symptom, parts = [] }: Obstacle): boolean {
+function isExcess({ symptom, parts }: Obstacle): boolean {
   return symptom === 'lingering' && !parts.includes('max_age');
 }
 

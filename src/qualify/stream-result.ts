@@ -121,7 +121,7 @@ function amountsOf(group: readonly SymptomResult[]): Record<string, number> {
 }
 
 export function symptomOf(obstacle: Obstacle): SymptomResult {
-  const { symptom, text, amount = 1, consumer = null, workload, parts = [] } = obstacle;
+  const { symptom, text, amount = 1, consumer = null, workload, parts } = obstacle;
   const amounts = {
     ...Object.fromEntries(parts.map((part) => [part, amount])),
     ...obstacle.amounts,
@@ -132,7 +132,8 @@ export function symptomOf(obstacle: Obstacle): SymptomResult {
     consumer,
     ...(workload !== undefined && { workload }),
     amount,
-    ...(parts.length > 0 && { parts, amounts }),
+    parts,
+    amounts,
     text,
   };
 }

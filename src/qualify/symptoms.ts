@@ -1,4 +1,5 @@
 /** What can speak against the servers. docs/streams.md explains each symptom. */
+import { countsBy } from '../base/collections.js';
 
 export const VERDICTS = {
   shifted: 'violated',
@@ -33,9 +34,9 @@ export interface Obstacle {
   readonly consumer?: string;
   /** The workload that has found it. */
   readonly workload?: string;
-  /** What exactly fails, where the same symptom can be slight or grave: `lifecycle`, `max_age`. */
-  readonly parts?: readonly string[];
-  /** Of the parts that concern less than the whole amount. */
+  /** What exactly fails, so that a comparison does not take one failure for another: `lifecycle`, `max_age`. */
+  readonly parts: readonly string[];
+  /** Of the parts that have another amount than the whole. */
   readonly amounts?: Readonly<Record<string, number>>;
   /** True: no wait can remove it. */
   readonly isFinal?: boolean;
@@ -44,19 +45,34 @@ export interface Obstacle {
 
 /** The parts of obstacles that are reported as one, each with its own amount. */
 export function partsOf(all: readonly Obstacle[]): Required<Pick<Obstacle, 'parts' | 'amounts'>> {
-  const each = all.flatMap(({ parts = [], amount = 1 }) =>
-    parts.map((part) => [part, amount] as const),
+  const each = all.flatMap(({ parts, amount = 1, amounts }) =>
+    parts.map((part) => [part, amounts?.[part] ?? amount] as const),
   );
   const amounts = Object.fromEntries(each.sort(([, one], [, other]) => one - other));
-  return { parts: [...new Set(all.flatMap(({ parts = [] }) => parts))], amounts };
+  return { parts: [...new Set(all.flatMap(({ parts }) => parts))], amounts };
+}
+
+/** The parts of these names, each with the number of times that it is named. */
+export function countedParts(
+  names: readonly string[],
+): Required<Pick<Obstacle, 'parts' | 'amounts'>> {
+  const counts = countsBy(names, (name) => name);
+  return { parts: [...counts.keys()], amounts: Object.fromEntries(counts) };
+}
+
+/** The extent of a copy that lacks this many sequences at its end. */
+export function behindBy(sequences: number): Pick<Obstacle, 'parts' | 'amounts'> {
+  return { parts: ['sequences'], amounts: { sequences } };
 }
 
 /** One final obstacle for all cases of a kind, or none. */
 export function proven<Case>(
   symptom: Symptom,
+  part: string,
   cases: readonly Case[],
   textOf: (first: Case, amount: number) => string,
 ): Obstacle[] {
   const amount = cases.length;
-  return amount === 0 ? [] : [{ symptom, amount, isFinal: true, text: textOf(cases[0]!, amount) }];
+  if (amount === 0) return [];
+  return [{ symptom, amount, parts: [part], isFinal: true, text: textOf(cases[0]!, amount) }];
 }

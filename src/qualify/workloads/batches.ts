@@ -48,6 +48,7 @@ class Batches implements Client {
     });
     return proven(
       'torn',
+      'batches',
       torn,
       (seq, amount) =>
         `it has stored a part of an atomic batch ${counted(amount, 'time')}, first at ${grouped(seq)}`,

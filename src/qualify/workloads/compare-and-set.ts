@@ -91,27 +91,32 @@ class CompareAndSet implements Client {
           : [],
       );
     return [
-      ...proven('changed', [...this.#misread, ...replaced(true)], (seq, amount) => {
+      ...proven('changed', 'reads', [...this.#misread, ...replaced(true)], (seq, amount) => {
         const what = `${counted(amount, 'read')} of a key with a value that it never had`;
         return `it answered ${what}, the first as revision ${grouped(seq)}`;
       }),
-      ...proven('diverged', replaced(false), (seq, amount) => {
+      ...proven('diverged', 'revisions', replaced(false), (seq, amount) => {
         const what = `${counted(amount, 'unanswered write')} under the revision of another`;
         return `its reads gave ${what}, the first as ${grouped(seq)}`;
       }),
-      ...proven('overwritten', invented, ({ seq, expected }, amount) => {
+      ...proven('overwritten', 'invented revisions', invented, ({ seq, expected }, amount) => {
         const example = `${grouped(seq)} expected ${grouped(expected)}`;
         return `it took ${counted(amount, 'compare-and-set')} with a revision that its key never had: ${example}`;
       }),
-      ...proven('overwritten', this.#overwritten(stored, seen), ([lost, by], amount) => {
-        const example = `${grouped(by.seq)} expected ${grouped(by.expected)} and replaced ${grouped(lost.seq)}`;
-        return `it took ${counted(amount, 'compare-and-set')} with an old revision: ${example}`;
-      }),
-      ...proven('overwritten', outdated, ({ seq, expected }, amount) => {
+      ...proven(
+        'overwritten',
+        'old revisions',
+        this.#overwritten(stored, seen),
+        ([lost, by], amount) => {
+          const example = `${grouped(by.seq)} expected ${grouped(by.expected)} and replaced ${grouped(lost.seq)}`;
+          return `it took ${counted(amount, 'compare-and-set')} with an old revision: ${example}`;
+        },
+      ),
+      ...proven('overwritten', 'removed keys', outdated, ({ seq, expected }, amount) => {
         const example = `${grouped(seq)} expected ${grouped(expected)}`;
         return `it took ${counted(amount, 'compare-and-set')} with the revision of a removed key: ${example}`;
       }),
-      ...proven('misreported', refused, ({ seq }, amount) => {
+      ...proven('misreported', 'conflicts', refused, ({ seq }, amount) => {
         const what = `${counted(amount, 'write')} that it refused with "wrong last sequence"`;
         return `it has stored ${what}, the first as ${grouped(seq)}`;
       }),

@@ -17,7 +17,7 @@ import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, type Published } from '../ledger.js';
-import { proven, type Obstacle } from '../symptoms.js';
+import { countedParts, type Obstacle } from '../symptoms.js';
 import { DELIVERIES_UNREACHED, selects, type ConsumerPlan } from './consumer-config.js';
 import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer-changes.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
@@ -236,18 +236,22 @@ export class TestedConsumer implements Client, Changeable {
         this.#passes.dueMs(seq, this.#deliveries.deliveredMs(message)) < removedMs(seq)
       );
     });
-    if (this.#mayBeUsedUp(missed)) return [];
-    return proven('skipped', missed, (first, amount) => {
-      const what = `${counted(amount, 'message')} that its stream then held, from ${grouped(seqOf(first)!)}`;
-      return `${this.#title} went on without ${what}`;
-    }).map((each) => ({ ...each, parts: this.#partsOf(missed) }));
+    if (missed.length === 0 || this.#mayBeUsedUp(missed)) return [];
+    const what = `${counted(missed.length, 'message')} that its stream then held`;
+    const text = `${this.#title} went on without ${what}, from ${grouped(seqOf(missed[0]!)!)}`;
+    return [this.#skipped(missed, text)];
   }
 
-  #partsOf(skipped: readonly Published[]): string[] {
+  #skipped(messages: readonly Published[], text: string): Obstacle {
     const hasCome = (message: Published): boolean => this.#deliveries.deliveredMs(message) > 0;
-    return [
-      ...new Set(skipped.map((each) => (hasCome(each) ? 'redeliveries' : 'first deliveries'))),
-    ];
+    const kinds = messages.map((each) => (hasCome(each) ? 'redeliveries' : 'first deliveries'));
+    return {
+      symptom: 'skipped',
+      amount: messages.length,
+      ...countedParts(kinds),
+      isFinal: true,
+      text,
+    };
   }
 
   #isOpen(message: Published): boolean {
@@ -282,7 +286,7 @@ export class TestedConsumer implements Client, Changeable {
       // A limit has removed all that it owed, so it gets new messages.
       await mark();
       const text = `${this.#title} has delivered nothing since the faults`;
-      return { symptom: 'undelivered', text };
+      return { symptom: 'undelivered', parts: ['deliveries'], text };
     }
     return this.#unfinished(info);
   }
@@ -320,7 +324,7 @@ export class TestedConsumer implements Client, Changeable {
     if (waiting + unacked === 0) return null;
     const counts = `${grouped(waiting)} waiting and ${grouped(unacked)} unacknowledged`;
     const text = `${this.#title} reports messages that it does not deliver: ${counts}`;
-    return { symptom: 'undelivered', amount: waiting + unacked, text };
+    return { symptom: 'undelivered', amount: waiting + unacked, parts: ['counts'], text };
   }
 
   async #owed(held: Seen['held'], info: Json): Promise<Obstacle | null> {
@@ -341,10 +345,15 @@ export class TestedConsumer implements Client, Changeable {
     const amount = stored.length;
     const lacks = `${counted(amount, 'message')}, from ${grouped(seq)}`;
     if (performance.now() - (idleSinceMs ?? Infinity) <= FINAL_AFTER_MS)
-      return { symptom: 'undelivered', amount, text: `${this.#title} has not delivered ${lacks}` };
+      return {
+        symptom: 'undelivered',
+        amount,
+        parts: ['deliveries'],
+        text: `${this.#title} has not delivered ${lacks}`,
+      };
     // No wait can bring a skipped message, but a limit could remove it and so hide the loss.
     const text = `${this.#title} has no work left, and its worker never acknowledged ${lacks}`;
-    return { symptom: 'skipped', amount, parts: this.#partsOf(stored), isFinal: true, text };
+    return this.#skipped(stored, text);
   }
 
   /** The servers of its stream that do not have it. Errors: timeout. */
@@ -362,7 +371,7 @@ export class TestedConsumer implements Client, Changeable {
     ];
     if (absent.length === 0) return null;
     const text = `${this.#title} is missing or behind on ${listed(absent)}`;
-    return { symptom: 'behind', amount: absent.length, text };
+    return { symptom: 'behind', amount: absent.length, parts: ['copies'], text };
   }
 
   async #forgetful(): Promise<Obstacle | null> {
@@ -406,7 +415,11 @@ export class TestedConsumer implements Client, Changeable {
 
   #failure(error: unknown): Obstacle {
     if (apiErrorOf(error) === API_ERROR.consumerNotFound)
-      return { symptom: 'vanished', text: `${this.#title} does not exist` };
+      return {
+        symptom: 'vanished',
+        parts: ['every replica'],
+        text: `${this.#title} does not exist`,
+      };
     const text = `${this.#title} does not answer (${toErrorData(error).message})`;
     return { symptom: 'unavailable', parts: ['acknowledgements', 'requests'], text };
   }

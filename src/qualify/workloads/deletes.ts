@@ -84,9 +84,9 @@ class Deletes implements Client {
     const kept = [...this.#unfound].filter((seq) => copies.every(({ held }) => held.has(seq)));
     return [
       ...(revived.length > 0 ? revived : this.#diverged(copies)),
-      ...proven('misreported', copies.length > 0 ? kept : [], (seq, amount) => {
+      ...proven('misreported', 'deletes', copies.length > 0 ? kept : [], (seq, amount) => {
         return `it holds ${counted(amount, 'message')} that a delete did not find, the first is ${grouped(seq)}`;
-      }).map((each) => ({ ...each, parts: ['deletes'] })),
+      }),
     ];
   }
 
@@ -122,6 +122,7 @@ class Deletes implements Client {
     return copies.flatMap(({ server, held }) =>
       proven(
         'diverged',
+        'removals',
         [...released.keys()].filter((seq) => !held.has(seq)),
         (seq, amount) => {
           const what = `${counted(amount, 'message')} that another replica holds`;

@@ -230,28 +230,35 @@ export class Deliveries {
       ({ atMs }) => atMs > overMs + TOGETHER_MS || !isUpset(atMs, atMs),
     );
     const foreign = `${counted(this.foreign, 'message')} that nobody published for it`;
-    const changed = { symptom: 'changed', amount: this.foreign, isFinal: true } as const;
+    const changed = {
+      symptom: 'changed',
+      amount: this.foreign,
+      parts: ['messages'],
+      isFinal: true,
+    } as const;
     return [
       ...(this.foreign === 0 ? [] : [{ ...changed, text: `${title} delivered ${foreign}` }]),
-      ...proven('changed', misplaced, (seq, amount) => {
+      ...proven('changed', 'sequences', misplaced, (seq, amount) => {
         const what = `${counted(amount, 'message')} under the sequence of another`;
         return `${title} delivered ${what}, the first is ${grouped(seq)}`;
       }),
       ...proven(
         'shifted',
+        'sequences',
         moved.filter(({ isTwice }) => !isTwice),
         movedText('under another sequence'),
       ),
       ...proven(
         'duplicated',
+        'sequences',
         moved.filter(({ isTwice }) => isTwice),
         movedText('under two sequences'),
       ),
-      ...proven('duplicated', echoes, ({ seq }, amount) => {
+      ...proven('duplicated', 'deliveries', echoes, ({ seq }, amount) => {
         const what = `${counted(amount, 'message')} twice under one number`;
         return `${title} delivered ${what}, the first is ${grouped(seq)}`;
       }),
-      ...proven('redelivered', repeated, (seq, amount) => {
+      ...proven('redelivered', 'confirmed messages', repeated, (seq, amount) => {
         const what = `${counted(amount, 'message')} again after a confirmed acknowledgement`;
         return `${title} delivered ${what}, the first is ${grouped(seq)}`;
       }),

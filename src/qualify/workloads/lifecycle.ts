@@ -170,6 +170,7 @@ function obstaclesOf(
 ): Obstacle[] {
   const { kind, name, states } = asset;
   const title = `the ${kind} ${name}`;
+  const parts = [`${kind}s`];
   const wrong = [...copies]
     .filter(
       ([, config]) => !states.includes(textOf(config['description'])) || !isIntact(asset, config),
@@ -178,14 +179,23 @@ function obstaclesOf(
   if (wrong.length > 0) {
     const [amount, where] = [wrong.length, listed(wrong)];
     return states.every((state) => state === null)
-      ? [{ symptom: 'revived', amount, text: `${title} was deleted, and is on ${where}` }]
-      : [{ symptom: 'outdated', amount, text: `${title} lacks confirmed settings on ${where}` }];
+      ? [{ symptom: 'revived', amount, parts, text: `${title} was deleted, and is on ${where}` }]
+      : [
+          {
+            symptom: 'outdated',
+            amount,
+            parts,
+            text: `${title} lacks confirmed settings on ${where}`,
+          },
+        ];
   }
   if (new Set(Array.from(copies.values(), (config) => config['description'])).size > 1)
-    return [{ symptom: 'outdated', text: `the replicas of ${title} have different settings` }];
+    return [
+      { symptom: 'outdated', parts, text: `the replicas of ${title} have different settings` },
+    ];
   if (states.includes(null) || copies.size >= replicas) return [];
   if (copies.size === 0)
-    return [{ symptom: 'vanished', text: `${title} was created, and no server has it` }];
+    return [{ symptom: 'vanished', parts, text: `${title} was created, and no server has it` }];
   const text = `${title} is only on ${listed([...copies.keys()])}`;
-  return [{ symptom: 'behind', amount: replicas - copies.size, text }];
+  return [{ symptom: 'behind', amount: replicas - copies.size, parts, text }];
 }

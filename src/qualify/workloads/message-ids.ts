@@ -75,30 +75,31 @@ class MessageIds implements Client {
       [...named].filter((seq) => isBeyond(seq) || excludes(seen, seq, attempts)),
     );
     return [
-      ...proven('duplicated', twice, ([first, second], amount) => {
+      ...proven('duplicated', 'message ids', twice, ([first, second], amount) => {
         const example = `the first is ${grouped(first)} as ${grouped(second)}`;
         return `it has stored ${counted(amount, 'message id')} twice within its window: ${example}`;
-      }).map((each) => ({ ...each, parts: ['message ids'] })),
-      ...proven('lost', this.#outlived, (seq, amount) => {
+      }),
+      ...proven('lost', 'window', this.#outlived, (seq, amount) => {
         const example = `the first as ${grouped(seq)}`;
         return `it called ${counted(amount, 'message')} a duplicate after its window, ${example}`;
       }),
-      ...proven('lost', absent, (seq, amount) => {
+      ...proven('lost', 'originals', absent, (seq, amount) => {
         const example = `the first as ${grouped(seq)}`;
         return `it lacks ${counted(amount, 'message')} that it called a duplicate, ${example}`;
       }),
       ...proven(
         'lost',
+        'duplicates',
         this.#ids.flatMap((id) => this.#storedLate(id, seen)),
         (seq, amount) => {
           const example = `the first came later, as ${grouped(seq)}`;
           return `it called ${counted(amount, 'message id')} a duplicate before it had stored it: ${example}`;
         },
-      ).map((each) => ({ ...each, parts: ['duplicates'] })),
-      ...proven('misreported', [...this.#unnamed], (seq, amount) => {
+      ),
+      ...proven('misreported', 'duplicates', [...this.#unnamed], (seq, amount) => {
         const what = `${counted(amount, 'stored message')} a duplicate without its sequence`;
         return `it called ${what}, the first is ${grouped(seq)}`;
-      }).map((each) => ({ ...each, parts: ['duplicates'] })),
+      }),
     ];
   }
 

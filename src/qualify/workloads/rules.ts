@@ -41,6 +41,7 @@ export function revivedIn(
   return copies.flatMap(({ server, held }) =>
     proven(
       'revived',
+      'removals',
       [...held].filter(([seq, message]) => message !== null && isRemoved(seq, message)),
       ([seq], amount) =>
         `${server} holds ${counted(amount, 'message')} that ${what} has removed, from ${grouped(seq)}`,

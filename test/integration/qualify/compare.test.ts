@@ -227,8 +227,8 @@ it.each<[string, Version, Version, string]>([
 
 it.each<[Version, Version, string, number]>([
   [loses(100), healthy, 'holds', 3],
-  [healthy, loses(100), 'worse', 18],
-  [loses(100), loses(100), 'fails on both', 10],
+  [healthy, loses(100), 'worse', 16],
+  [loses(100), loses(100), 'fails on both', 16],
   [healthy, () => 'late', 'undecided', 3],
 ])(
   'the old version runs only after a failure of the new one: %#',
@@ -331,8 +331,8 @@ function onlyOnce(first: ReturnType<Version>, later: ReturnType<Version> = {}): 
 describe('the upgrade and the rollback', () => {
   it.each<[string, Version, Version, string, number]>([
     ['hold without further runs', healthy, healthy, 'holds', 3],
-    ['fail if restarts of the old version do not', healthy, loses(100), 'fails', 22],
-    ['are not to blame for what restarts also show', loses(100), loses(100), 'fails on both', 10],
+    ['fail if restarts of the old version do not', healthy, loses(100), 'fails', 20],
+    ['are not to blame for what restarts also show', loses(100), loses(100), 'fails on both', 16],
     ['do not hold without a decision', healthy, () => 'late', 'undecided', 3],
   ])('%s', async (_, old, mixed, result, runs) => {
     const comparison = await simulate({ old, next: old, mixed });
@@ -388,6 +388,51 @@ it.each([
     expect(assessRow(row!, { rows: 1, runs: 3, maxRuns: 20 }).result).toBe(result);
   },
 );
+
+describe('a finding that the other run could not have had', () => {
+  const crash = (kind: string, decided: string[]): CellRun => {
+    const finding = { symptom: 'crashed', stream: null, consumer: null, amount: 1, parts: [kind] };
+    const gap = decided.length === 0 ? 'it ended early' : null;
+    return { ...runOf({}, 1), findings: [finding as unknown as Finding], decided, gap };
+  };
+  const unchecked = (seed: number): CellRun => ({ ...runOf({}, seed), decided: [] });
+  const times = <T>(count: number, each: T): T[] => Array<T>(count).fill(each);
+
+  it.each<[string, [old: CellRun, next: CellRun][]]>([
+    [
+      'is not excused by clean repeats',
+      [
+        [unchecked(1), runOf({ lost: 5_000 }, 1)],
+        ...times<[CellRun, CellRun]>(4, [runOf({}, 1), runOf({}, 1)]),
+      ],
+    ],
+    [
+      'is not excused by a bug with another seed, if its own seed was clean',
+      [
+        [runOf({ lost: 50 }, 1), runOf({}, 1)],
+        [runOf({}, 2), runOf({ lost: 50 }, 2)],
+        ...times<[CellRun, CellRun]>(8, [unchecked(2), runOf({ lost: 50 }, 2)]),
+      ],
+    ],
+    [
+      'is no regression, if it is a crash and the old version did not come as far',
+      times(9, [crash('ends by itself', []), crash('crashed while it stopped', ['A'])]),
+    ],
+  ])('%s', (_, pairs) => {
+    const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: false };
+    const [row] = rowsOf([scenario], { binary: '1', upgradeTo: '2' });
+    for (const pair of pairs)
+      for (const [at, run] of pair.entries()) row!.cells[at]!.runs.push(run);
+    expect(assessRow(row!, { rows: 1, runs: 3, maxRuns: 20 }).result).toBe('undecided');
+  });
+});
+
+it('runs that were apart in time do not make a row pass, however many there are', async () => {
+  let runs = 0;
+  const old: Version = () => (runs++ < 20 ? { behind: 1 } : {});
+  const next: Version = () => ({ behind: 1 });
+  expect((await simulate({ old, next, runsBoth: false, runs: 20 })).result).toBe('worse');
+});
 
 it('a pass names its seeds, and ends with what was not tested', async () => {
   const comparison = await simulate({ old: healthy, next: healthy });

@@ -129,7 +129,10 @@ it('a follower that is behind is found before a limit is lifted', async () => {
   const { recovery, admin } = await afterFaults({ max_msg_size: 1_024 });
   const info = { ...(await admin.streamInfo('S')), state: { ...EMPTY, last_seq: 5 } };
   admin.streamInfo = () => Promise.resolve(info);
-  expect((await recovery.replicas.inspect())?.text).toBe('after 0 ms n1 stays at 0 of 5');
+  expect(await recovery.replicas.inspect()).toMatchObject({
+    text: 'after 0 ms n1 stays at 0 of 5',
+    amounts: { sequences: 5 },
+  });
 });
 
 it.concurrent.each<[Json, string | undefined]>([
@@ -985,7 +988,11 @@ it('a message that the leader keeps does not hide those that a follower keeps', 
   recovery.replicas.servers = ['n1', 'n2'];
   const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
   const [found] = await recovery.replicas.cleanUp({ ...NOTHING, held }, vi.fn());
-  expect(found).toMatchObject({ symptom: 'lingering', amount: 9, parts: ['replicas'] });
+  expect(found).toMatchObject({
+    symptom: 'lingering',
+    amount: 9,
+    parts: ['spent messages', 'replicas'],
+  });
 });
 
 it('a clean-up that gets no response does not hide what has outlived max_age', async () => {

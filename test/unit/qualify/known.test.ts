@@ -23,7 +23,8 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   ['vanished', 'work queue, replicated', 'c1', '2.12.4', false],
   ['vanished', 'work queue, replicated', null, '2.12.5', false],
 ])('%s (%s) of %s on %s is a bug of the manual: %s', (symptom, traits, consumer, version, is) => {
-  const title = knownBugOf({ symptom, traits, consumer, text: '' }, version);
+  const parts = symptom === 'misreported' ? ['conflicts'] : [];
+  const title = knownBugOf({ symptom, traits, consumer, parts, text: '' }, version);
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
 });
 

@@ -133,7 +133,12 @@ it('a copy holds a message before the first that it reports', () => {
   const before = { first: 3, last: 3, messages: 1 };
   const held = new Map([[2, acknowledged()]]);
   const copy = { server: 'n1', held, upTo: Infinity, before, after: before };
-  expect(miscount(copy, true, false)).toMatchObject([{ symptom: 'misreported' }]);
+  expect(miscount(copy, true, false)).toMatchObject([{ parts: ['first sequence'] }]);
+  const more = { ...before, messages: 51 };
+  expect(miscount({ ...copy, before: more, after: more }, true, false)).toMatchObject([
+    { symptom: 'misreported', parts: ['first sequence'], amount: 1 },
+    { symptom: 'misreported', parts: ['counts'], amount: 50 },
+  ]);
 });
 
 it("the stream's info has another count than its leader's copy", () => {

@@ -6,6 +6,7 @@ import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
+import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import { NOTHING_TO_REMOVE } from '../../../src/qualify/workloads/deletes.js';
 
 type Part =
@@ -39,6 +40,7 @@ interface Given {
   /** A copy selects one message in this many. */
   readonly oneIn?: number;
   readonly overMs?: number;
+  readonly limitMs?: number;
   readonly workload?: string;
   /** All that the copy stores are delete markers. */
   readonly isMarked?: boolean;
@@ -53,6 +55,10 @@ interface Given {
 }
 
 function symptomsOf(part: Part, given: Given): string[] {
+  return pausesIn(part, given).map(({ symptom }) => symptom);
+}
+
+function pausesIn(part: Part, given: Given): Obstacle[] {
   const { pause: [from, until] = [10, 70], limits, oneIn = 1, lateMsAt = () => 0 } = given;
   const { overMs = 150_000, removedMs = Infinity, reported = 10 } = given;
   const { response = 'maximum messages exceeded' } = given;
@@ -146,11 +152,11 @@ function symptomsOf(part: Part, given: Given): string[] {
   const rules = {
     calms: disturbances.calms,
     overMs,
-    limitMs: 40_000,
+    limitMs: given.limitMs ?? 40_000,
     lateMsAt,
     removedMs: () => removedMs,
   };
-  return pausesOf(stream, rules).map(({ symptom }) => symptom);
+  return pausesOf(stream, rules);
 }
 
 const FULL = { discard: 'new', max_msgs: 10 };
@@ -165,6 +171,17 @@ it.each<[Part, Given, Given]>([
   expect(symptomsOf(part, { ...excused, ...change })).toEqual([
     part === 'mirror' ? 'stuck' : 'unavailable',
   ]);
+});
+
+it('a second pause is counted beside the longest one', () => {
+  const [one, two] = [70, 130].map((until) => pausesIn('load', { pause: [10, until] })[0]);
+  expect(one?.parts).not.toContain('further pauses');
+  expect(two).toMatchObject({ amount: 59, amounts: { 'further pauses': 1 } });
+});
+
+it('a pause of less than a second has an amount', () => {
+  const lateMsAt = (atMs: number): number => 0.995 * atMs;
+  expect(pausesIn('load', { lateMsAt, limitMs: 100 })).toMatchObject([{ amount: 1 }]);
 });
 
 it('the servers may be right to refuse an update that they never take', () => {

@@ -10,7 +10,7 @@ import {
 import type { Symptom } from '../../../src/qualify/symptoms.js';
 
 function found(symptom: Symptom, amount: number, ...parts: string[]): Reason {
-  return symptomOf({ symptom, amount, text: `${symptom} ${amount}`, ...(parts[0] && { parts }) });
+  return symptomOf({ symptom, amount, text: `${symptom} ${amount}`, parts });
 }
 
 it.each<[string, Reason[], Reason[], Reason[]]>([

@@ -156,7 +156,11 @@ onServers('the readings of a stream', () => {
   it('end with the last checks, also after a symptom', async () => {
     const failure = { symptom: 'unavailable', parts: ['batches'], text: 'batches fails' } as const;
     vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
-    vi.spyOn(Replicas.prototype, 'expire').mockResolvedValue({ symptom: 'lingering', text: 'old' });
+    vi.spyOn(Replicas.prototype, 'expire').mockResolvedValue({
+      symptom: 'lingering',
+      parts: ['max_age'],
+      text: 'old',
+    });
     const { summary } = await runHarmed({ servers: 1, streams: [{ config: { name: 'IDLE' } }] });
     expect(summary.streams[0]!.reasons).toEqual(['batches fails', 'old']);
   });
@@ -195,7 +199,7 @@ onServers('the readings of a stream', () => {
 
   it('keep what a workload has found before a limit was lifted', async () => {
     const update = vi.spyOn(TestedStream.prototype, 'update');
-    const torn = { symptom: 'torn', isFinal: true, text: 'torn' } as const;
+    const torn = { symptom: 'torn', parts: ['batches'], isFinal: true, text: 'torn' } as const;
     vi.spyOn(Recovery.prototype, 'proofs').mockImplementation((_, clients = []) =>
       Promise.resolve(clients.length > 0 && update.mock.calls.length === 0 ? [torn] : []),
     );
@@ -300,7 +304,7 @@ onServers('the readings of a stream', () => {
   });
 
   it('end with the expiry of a stream with sources too', async () => {
-    const kept = { symptom: 'lingering', text: 'it keeps some' } as const;
+    const kept = { symptom: 'lingering', parts: ['max_age'], text: 'it keeps some' } as const;
     vi.spyOn(Replicas.prototype, 'expire').mockResolvedValueOnce(null).mockResolvedValue(kept);
     const streams = [{ name: 'S' }, { name: 'ALL', sources: [{ name: 'S' }] }];
     const { summary } = await runHarmed({
