@@ -148,20 +148,15 @@ export function assessRow(
 /**
  * A finding has nothing to be compared with if the other run left its stream undecided, or for a crash
  * all its streams. That is a gap, unless the other version shows the same in another run: with that
- * seed, if it has decided the stream with it.
+ * seed if it has decided the stream with it, and otherwise in a pair in which both show it.
  */
 export function pairsOf({ cells: [old, next] }: Row): [old: CellRun, next: CellRun][] {
-  const beside = (run: CellRun, at: number, { runs }: Cell): CellRun => {
-    const decides = ({ decided }: CellRun, { stream }: Finding): boolean =>
-      stream === null ? decided.length > 0 : decided.includes(stream);
+  const beside = (at: number, own: Cell, { runs }: Cell): CellRun => {
+    const run = own.runs[at]!;
     const isMatched = (finding: Finding): boolean => {
-      const own = [...outcomeOf({ ...run, findings: [finding] }).amounts];
       const repeats = runs.filter((other) => other.seed === run.seed && decides(other, finding));
-      return (repeats.length > 0 ? repeats : runs)
-        .map(outcomeOf)
-        .some(({ amounts }) =>
-          own.every(([key, amount]) => amount < LARGER * (amounts.get(key) ?? 0)),
-        );
+      const shared = runs.filter((_, nth) => own.runs[nth]?.findings.some(isLike(finding)));
+      return (repeats.length > 0 ? repeats : shared).some((other) => covers(other, finding));
     };
     const findings = run.findings.filter((each) => decides(runs[at]!, each));
     const alone = run.findings.find((each) => !findings.includes(each) && !isMatched(each));
@@ -171,7 +166,23 @@ export function pairsOf({ cells: [old, next] }: Row): [old: CellRun, next: CellR
   };
   return old.runs
     .slice(0, next.runs.length)
-    .map((run, at) => [beside(run, at, next), beside(next.runs[at]!, at, old)]);
+    .map((_, at) => [beside(at, old, next), beside(at, next, old)]);
+}
+
+function decides(run: CellRun, finding: Finding): boolean {
+  if (finding.stream !== null) return run.decided.includes(finding.stream);
+  return run.decided.length > 0 || covers(run, finding);
+}
+
+/** Whether a run shows a finding too, with amounts that are not smaller. */
+function covers(run: CellRun, finding: Finding): boolean {
+  const { amounts } = outcomeOf(run);
+  const own = outcomeOf({ ...run, findings: [finding] }).amounts;
+  return [...own].every(([key, amount]) => amount < LARGER * (amounts.get(key) ?? 0));
+}
+
+function isLike(finding: Finding): (other: Finding) => boolean {
+  return (other) => other.symptom === finding.symptom && subjectOf(other) === subjectOf(finding);
 }
 
 export function outcomeOf({ seed, findings, gap }: CellRun): Outcome {

@@ -415,6 +415,17 @@ describe('a finding that the other run could not have had', () => {
       ],
     ],
     [
+      'is not excused by a bug with another seed that was fixed',
+      [
+        [runOf({ lost: 50 }, 1), runOf({}, 1)],
+        ...times<[CellRun, CellRun]>(9, [unchecked(2), runOf({ lost: 50 }, 2)]),
+      ],
+    ],
+    [
+      'is no regression, if both have that crash',
+      times(9, [crash('ends by itself', ['A']), crash('ends by itself', [])]),
+    ],
+    [
       'is no regression, if it is a crash and the old version did not come as far',
       times(9, [crash('ends by itself', []), crash('crashed while it stopped', ['A'])]),
     ],
