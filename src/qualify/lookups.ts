@@ -51,7 +51,7 @@ export class Lookups {
     )) {
       const [seq = 0, last] = [lasts.get(subject), await this.#last(subject)];
       const kind =
-        last === null || last.seq < seq
+        last === null || (last.seq < seq && this.#isOf(subject, last))
           ? await this.#missing(seq)
           : await this.#judge(subject, last, held, end);
       if (kind !== null) this.#misses.push({ subject, seq: Math.max(seq, last?.seq ?? 0), kind });
@@ -77,6 +77,10 @@ export class Lookups {
       ),
       ...proven('misreported', 'subjects', stale, textOf('it misreads the last message')),
     ];
+  }
+
+  #isOf(subject: string, last: StoredMessage): boolean {
+    return this.#stream.identify(foundInStore(last)) !== null && subjectOf(last) === subject;
   }
 
   /** @param seq  of the message that the read should have given; 0: none */

@@ -1,6 +1,5 @@
 /** Compares the delete markers of the replicas, which no ledger has. */
 import { counted, grouped } from '../base/text.js';
-import { hasSources } from './config.js';
 import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import type { TestedStream } from './stream.js';
@@ -33,24 +32,5 @@ export function unevenMarkers(
         return `${server} lacks ${counted(amount, 'delete marker')} of another replica, such as ${grouped(seq)}`;
       }),
     ];
-  });
-}
-
-/**
- * The markers that were given out under the sequence of a message, or one which no replica has reached.
- *
- * @param dueMs  the replicas have caught up since then
- */
-export function inventedMarkers(
-  { markers, config, ledger }: Pick<TestedStream, 'markers' | 'config' | 'ledger'>,
-  last: number,
-  dueMs: number,
-): Obstacle[] {
-  const isTaken = (seq: number): boolean => !hasSources(config) && ledger.acknowledged.has(seq);
-  const wrong = [...markers].filter(
-    ([seq, { readMs = Infinity }]) => isTaken(seq) || (seq > last && readMs < dueMs),
-  );
-  return proven('changed', 'invented markers', wrong, ([seq], amount) => {
-    return `it gave out ${counted(amount, 'delete marker')} that it does not have, the first is ${grouped(seq)}`;
   });
 }

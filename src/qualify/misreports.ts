@@ -4,6 +4,7 @@ import { counted, grouped } from '../base/text.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { Published, Refused } from './ledger.js';
 import type { Copy } from './losses.js';
+import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
 
@@ -14,6 +15,25 @@ export function storedRefusals(refused: readonly Refused[], seqOf: Seen['seqOf']
   });
   return proven('misreported', 'refusals', stored, ({ seq, response }, amount) => {
     return `it has stored ${counted(amount, 'message')} that it did not accept, the first as ${grouped(seq)} (${response})`;
+  });
+}
+
+/**
+ * The refused messages that a copy has given out, although no reader of its origin got them.
+ *
+ * @param seqOf  in the copy
+ */
+export function copiedRefusals(
+  origins: readonly Pick<TestedStream, 'ledger' | 'places'>[],
+  seqOf: (message: Published) => number | null,
+): Obstacle[] {
+  const copied = origins.flatMap(({ ledger, places }) =>
+    ledger.messages.flatMap((message) =>
+      message.isRejected === true && places.seqOf(message) === null ? (seqOf(message) ?? []) : [],
+    ),
+  );
+  return proven('misreported', 'copied refusals', copied, (seq, amount) => {
+    return `it has copied ${counted(amount, 'message')} that its origin did not accept, the first as ${grouped(seq)}`;
   });
 }
 

@@ -249,11 +249,12 @@ export class Publisher {
       }
       if (isDuplicate && seq === 0) {
         // A server may answer so while an earlier message with that id is not stored yet.
-        this.#refuse(message, DUPLICATE, !this.#repeatsId(message));
+        const mayBeStored = this.#sameId(message).some(({ isRejected }) => isRejected !== true);
+        this.#refuse(message, DUPLICATE, !mayBeStored);
         return { ...sent, duplicateOf: 0, failure: 'a duplicate without a sequence' };
       }
       if (isDuplicate) {
-        this.#refuse(message, DUPLICATE);
+        this.#refuse(message, DUPLICATE, this.#sameId(message).length === 0);
         return { ...sent, duplicateOf: seq };
       }
       this.#ledger.acknowledge(message, seq);
@@ -272,13 +273,11 @@ export class Publisher {
     this.refused.push({ message, response, isOriginal });
   }
 
-  /** Whether an earlier message with its id may be stored. */
-  #repeatsId({ id, headers }: Published): boolean {
-    const isSame = (other: Published): boolean =>
-      other.id < id &&
-      other.isRejected !== true &&
-      other.headers?.[MESSAGE_ID] === headers?.[MESSAGE_ID];
-    return this.#ledger.messages.some(isSame);
+  /** The earlier messages with its id. */
+  #sameId({ id, headers }: Published): Published[] {
+    return this.#ledger.messages.filter(
+      (other) => other.id < id && other.headers?.[MESSAGE_ID] === headers?.[MESSAGE_ID],
+    );
   }
 
   /** As `send`, but it asks for no answer. */

@@ -51,16 +51,12 @@ export async function readCopy(
 export function seenIn(
   copies: readonly Copy[],
   { found, removedMs, expiredMs }: Checked,
-  { ledger, watch, consumers, markers }: TestedStream,
+  { ledger, watch, places, markers }: TestedStream,
 ): Seen | null {
   const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
   if (fullest === undefined) return null;
-  const earlier = new Map([
-    ...consumers.flatMap((consumer) => [...consumer.deliveredSeqs]),
-    ...[...watch.strays].map(([seq, message]) => [message, seq] as const),
-  ]);
   const seqOf = (message: Published): number | null =>
-    message.seq ?? found.get(message) ?? earlier.get(message) ?? null;
+    message.seq ?? found.get(message) ?? places.seqOf(message);
   const isAcknowledged = (seq: number): boolean => ledger.acknowledged.has(seq);
   const passedMs = (seqs: readonly number[]): number[] => {
     const all = Array.from(watch.sightings.values(), (own) =>

@@ -14,7 +14,7 @@ import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
 import { Lookups } from './lookups.js';
 import type { Copy } from './losses.js';
-import { inventedMarkers, unevenMarkers } from './markers.js';
+import { unevenMarkers } from './markers.js';
 import { miscount, misnumbered, misweighed, type ReportedCopy } from './misreports.js';
 import { readCopy } from './reading.js';
 import type { Recovery } from './recovery.js';
@@ -95,7 +95,7 @@ export class StreamCopies {
       ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers)),
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
       ...unevenMarkers(this.#stream, copies),
-      ...(mayLag ? [] : inventedMarkers(this.#stream, last, this.#recovery.beganMs)),
+      ...(mayLag ? [] : this.#stream.places.beyond(last, this.#recovery.beganMs)),
       ...lookups.obstacles(checked.removedMs),
     ];
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);

@@ -7,7 +7,7 @@ import { DATA_SYMPTOMS, type Checked } from './check.js';
 import { FULL_REFUSAL, hasSources, limitOf } from './config.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
-import { falseDuplicates, storedRefusals } from './misreports.js';
+import { copiedRefusals, falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
@@ -188,7 +188,7 @@ export class StreamJudge {
       this.#obstacles,
       this.#inspected.filter(({ consumer }) => !named.has(consumer)),
     );
-    const { origin, publisher } = this.stream;
+    const { origin, origins, publisher, places } = this.stream;
     if (origin === null && seen !== null)
       pushAll(this.#obstacles, [
         ...storedRefusals(publisher.refused, seen.seqOf),
@@ -197,9 +197,16 @@ export class StreamJudge {
     pushAll(this.#obstacles, [
       ...this.#recovery.refusedByLimits,
       ...this.stream.alterations.obstacles,
+      ...copiedRefusals(origins, (message) => places.seqOf(message)),
       ...flaws,
       ...this.#pauses(checked),
     ]);
+    // Wrong content contradicts earlier reads too, which would only repeat that finding.
+    if (![...checked.differences, ...this.#obstacles, ...this.#earlier].some(isOfData))
+      pushAll(
+        this.#obstacles,
+        places.conflicts(hasSources(this.stream.config) && this.stream.mayLackMessages),
+      );
     const works = this.#isOpen && this.#recovery.replicas.servers !== null;
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push('finished scaling');
@@ -320,8 +327,12 @@ function findingsOf({ checked, flaws }: Reading): Reason[] {
   return [...checked.differences, ...flaws].map(symptomOf);
 }
 
+function isOfData({ symptom }: Pick<Reason, 'symptom'>): boolean {
+  return DATA_SYMPTOMS.some((each) => each === symptom);
+}
+
 function concernsContent(reason: Reason): boolean {
-  return DATA_SYMPTOMS.some((each) => reason.symptom === each && reason.consumer === null);
+  return isOfData(reason) && reason.symptom !== null && reason.consumer === null;
 }
 
 /** Whether `max_age` can remove an excess between two readings. With markers, one may be there for a moment. */

@@ -41,6 +41,7 @@ import {
   writesMarkers,
   type LimitPeriod,
 } from './limits.js';
+import { Places } from './places.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 import { mayHaveAged, mayHaveOverflowed } from './reach.js';
@@ -101,6 +102,7 @@ export class TestedStream {
   readonly revisions: Revisions;
   readonly watch: StreamWatch;
   readonly alterations: Alterations;
+  readonly places: Places;
   /** Of each message that was read, with its headers. */
   readonly sizes = new Map<Published, number>();
   readonly fillBlocks: number;
@@ -137,6 +139,8 @@ export class TestedStream {
       shared.disturbances
         .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
         .some(({ server }) => this.watch.sightings.has(server));
+    const acknowledged = hasSources(config) ? null : this.ledger.acknowledged;
+    this.places = new Places({ acknowledged, mayForget });
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
     this.revisions = new Revisions(config, origin?.revisions ?? null);
@@ -313,10 +317,12 @@ export class TestedStream {
       // A crash may give its sequence to another.
       const readMs = known?.storedMs === storedMs ? known.readMs! : Date.now();
       this.markers.set(seq, { subject, storedMs, isFromSource, readMs });
+      this.places.note(seq, subject, Date.now());
       return undefined;
     }
     if (this.subjectOf(message) !== subject) return null;
     this.alterations.note(message, found);
+    this.places.note(seq, message, Date.now());
     this.sizes.set(message, Math.min(this.sizes.get(message) ?? Infinity, sizeAsRead(found)));
     message.wasRead = true;
     return message;

@@ -1,5 +1,6 @@
 /** Publishes one message, and returns where it was stored. */
 import { headers as noHeaders, type MsgHdrs, type NatsConnection } from 'nats';
+import { numberOf } from '../../base/json.js';
 import { refuseIfEnded } from '../../io/waits.js';
 import { checked, failureOf, hasNoResponders } from './requests.js';
 import { PATIENCE_MS, withRetries } from './retry.js';
@@ -31,7 +32,7 @@ export async function publishOnce(
   const { stream, seq, duplicate } = checked(subject, answer);
   return {
     stream: String(stream),
-    seq: Number(seq),
+    seq: numberOf(seq),
     ...(duplicate === true && { isDuplicate: true }),
   };
 }

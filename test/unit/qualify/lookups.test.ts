@@ -46,6 +46,8 @@ it.each([
   ['none', null, stored(2), 'misreported'],
   ['none, nor does one by sequence', null, null, 'misreported'],
   ['an earlier one', stored(1), stored(2), 'misreported'],
+  ['an earlier one of another subject', stored(1, 1, 'b'), stored(2), 'changed'],
+  ['another payload under an earlier sequence', stored(1, 0), stored(2), 'changed'],
   ['that of another subject', stored(3, 3, 'b'), stored(2), 'changed'],
   ['another payload', stored(2, 0), stored(2), 'changed'],
   ['an earlier payload', stored(2, 1), stored(2), 'changed'],

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
-import { Ledger } from '../../../src/qualify/ledger.js';
-import { inventedMarkers, unevenMarkers } from '../../../src/qualify/markers.js';
+import { unevenMarkers } from '../../../src/qualify/markers.js';
 
 const ALL = { 4: 'a', 5: 'b', 6: 'a' };
 
@@ -34,16 +33,4 @@ it.each<[string, Record<number, string>, number, Json, string[]]>([
   };
   const found = unevenMarkers(stream, [copyOf('n1', own, last), whole]);
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
-});
-
-it.each([
-  [9, 5, 1],
-  [10, 0, 0],
-  [11, 0, 1],
-  [11, 5, 0],
-])('of 10 sequences, a marker has %i and was read at %i', (seq, readMs, length) => {
-  const markers = new Map([[seq, { subject: 'a', storedMs: 0, readMs }]]);
-  const ledger = new Ledger(0);
-  ledger.acknowledge(ledger.add('a', 16, 0), 9);
-  expect(inventedMarkers({ markers, ledger, config: { name: 'S' } }, 10, 5)).toHaveLength(length);
 });

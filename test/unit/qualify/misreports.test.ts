@@ -3,11 +3,13 @@ import { expect, it } from 'vitest';
 import { Alterations } from '../../../src/qualify/alterations.js';
 import { ID_HEADER, idHeaderOf, Ledger, type Published } from '../../../src/qualify/ledger.js';
 import {
+  copiedRefusals,
   miscount,
   misnumbered,
   misweighed,
   storedRefusals,
 } from '../../../src/qualify/misreports.js';
+import { Places } from '../../../src/qualify/places.js';
 
 const NS_PER_MS = 1_000_000n;
 
@@ -127,6 +129,17 @@ it.each<[number, number, Partial<Record<'mayRemove' | 'hasMarkers', true>>, numb
   const held = new Map([[2, acknowledged()]]);
   const copy = { server: 'n1', held, upTo: Infinity, before: before!, after: after! };
   expect(miscount(copy, can.mayRemove ?? false, can.hasMarkers ?? false)).toHaveLength(length);
+});
+
+it('a copy answers for a refused message, unless its origin gave it out too', () => {
+  const ledger = new Ledger(0);
+  const refused = Object.assign(ledger.add('a', 16, 0), { isRejected: true });
+  ledger.add('a', 16, 0);
+  const places = new Places({ acknowledged: ledger.acknowledged, mayForget: () => false });
+  expect(copiedRefusals([{ ledger, places }], () => null)).toEqual([]);
+  expect(copiedRefusals([{ ledger, places }], () => 7)).toMatchObject([{ amount: 1 }]);
+  places.note(1, refused, 0);
+  expect(copiedRefusals([{ ledger, places }], () => 7)).toEqual([]);
 });
 
 it('a copy holds a message before the first that it reports', () => {

@@ -240,6 +240,12 @@ export class Model {
       return { seq: 0, duplicate: true };
     if (id === 'id-2' && this.#refusals < 2 && this.#has('keeps the id of a refusal'))
       return this.#refusals++ === 0 ? REFUSED : { seq: 0, duplicate: true };
+    if (
+      id === 'id-5' &&
+      !this.isDamaged &&
+      this.#has('calls a new id a duplicate of an unknown message')
+    )
+      return { seq: ++this.#last, duplicate: true };
     if (id !== '' && this.#has('names a later sequence')) return { seq: 999_999, duplicate: true };
     if (id !== '' && this.#last > 0 && this.#has('invents duplicates'))
       return { seq: this.#last, duplicate: true };
