@@ -37,7 +37,7 @@ export interface StreamsRun {
   readonly plan: StreamsPlan;
   readonly summary: StreamsSummary;
   readonly untested: Untested;
-  /** The logs and configurations of the servers, by name. Empty if the run passed. */
+  /** The logs, configurations and stacks of the servers, by name. Empty if the run passed. */
   readonly serverFiles: ReadonlyMap<string, string>;
   /** In order, in milliseconds since the servers were ready. */
   readonly events: readonly TimedEvent[];

@@ -188,7 +188,13 @@ export class Runner {
     );
     const results = await unlessAborted(judged, signal);
     this.streams = withCoverage(results, plan, this.faults);
+    const hasStalled = results.some(({ symptoms }) =>
+      symptoms.some(({ verdict }) => verdict === 'stalled'),
+    );
     for (const server of servers) {
+      // A deadlock leaves nothing in the log.
+      const stacks = hasStalled ? await server.stacks().catch(() => null) : null;
+      if (stacks !== null) this.serverFiles.set(`${server.name}-stacks`, stacks);
       const page = await server.monitor<{ readonly version: string }>('varz').catch(() => null);
       if (page !== null) this.endedOn[server.name] = page.version;
       const complaint = await complaintOf(server);

@@ -271,13 +271,26 @@ export class NatsServer implements AsyncDisposable {
    * @param signal  ends the wait
    * Errors: timeout, if the monitor does not answer.
    */
-  async monitor<T>(page: string, signal?: AbortSignal): Promise<T> {
+  monitor<T>(page: string, signal?: AbortSignal): Promise<T> {
+    return this.#read(page, (answer) => answer.json() as Promise<T>, signal);
+  }
+
+  /** @internal What each of its goroutines is doing. Errors: timeout. */
+  stacks(): Promise<string> {
+    return this.#read('stacksz', (answer) => answer.text());
+  }
+
+  async #read<T>(
+    page: string,
+    bodyOf: (answer: Response) => Promise<T>,
+    signal?: AbortSignal,
+  ): Promise<T> {
     try {
       const late = AbortSignal.timeout(ANSWER_WITHIN_MS);
       const answer = await fetch(`${this.monitorUrl}/${page}`, {
         signal: signal === undefined ? late : AbortSignal.any([late, signal]),
       });
-      return (await answer.json()) as T;
+      return await bodyOf(answer);
     } catch (error) {
       // The message of `fetch` is the same for every failure.
       const why = toErrorData((error as Error).cause ?? error).message;

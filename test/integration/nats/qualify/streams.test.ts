@@ -178,12 +178,14 @@ onServers('streams on servers', () => {
         faults: [{ stop: 'r1', at: '1s', restartAfter: '1ms' }],
         expect: { stallAtMost: '5s' },
       });
-      const { json } = await run(scenario, '--nats-server', smaller);
+      const { json, dir } = await run(scenario, '--nats-server', smaller);
       const reasons = [expect.stringContaining('a message of 4,096 bytes')];
       expect(json).toMatchObject({
         verdict: 'stalled',
         streams: [{ symptom: 'unavailable', reasons }],
       });
+      const stacks = readdirSync(dir).find((name) => name.endsWith('-n1-stacks.txt'));
+      expect(readFileSync(join(dir, stacks!), 'utf8')).toMatch(/^goroutine \d+/);
     },
   );
 
