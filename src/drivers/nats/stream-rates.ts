@@ -11,6 +11,7 @@ import type { Json } from '../../base/json.js';
 import { slotsOf } from '../../base/member.js';
 import { Pace } from '../origin/pace.js';
 import type { JetStreamAccess } from '../../nats/jetstream/access.js';
+import { untilListed } from '../../nats/jetstream/listed.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { checked, failureOf } from '../../nats/jetstream/requests.js';
 import {
@@ -204,8 +205,8 @@ class Streams {
    */
   async mirror(): Promise<number> {
     const { names, placing } = this.#site;
-    await this.#make({ name: names.mirror, mirror: { name: names.origin }, ...placing.mirror });
-    const madeMs = performance.now();
+    const config = { name: names.mirror, mirror: { name: names.origin }, ...placing.mirror };
+    const madeMs = await this.#make(config);
     const last = this.#held;
     let first: { readonly atMs: number; readonly held: number } | null = null;
     await this.#reached(last, async () => {
@@ -252,12 +253,17 @@ class Streams {
     return `${this.#site.names.prefix}bench`;
   }
 
-  /** Creates a stream with the size limit of this work. */
-  async #make(config: Json & { readonly name: string }): Promise<void> {
+  /** Creates a stream with the size limit of this work. Returns when the servers confirmed it. */
+  async #make(config: Json & { readonly name: string }): Promise<number> {
     const { messages, size } = this.#work;
     const bytesMost = bytesMostOf({ messages: 1 + this.#oneByOneMost + messages, size });
     const whole = { storage: 'file', max_bytes: bytesMost, ...config };
-    await createOn(this.#site, config.name, this.#signal, () => this.#admin.createStream(whole));
+    await createOn(this.#site, config.name, this.#signal, () =>
+      this.#admin.createStream(whole, false),
+    );
+    const madeMs = performance.now();
+    await untilListed(config.name, () => this.#admin.streamNames());
+    return madeMs;
   }
 
   /** Repeats a step until all messages are there. Errors: timeout, with the number that arrived. */

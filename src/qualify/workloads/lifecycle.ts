@@ -133,6 +133,7 @@ class Lifecycle implements Client {
     if (kind === 'consumer')
       return admin.createDurable(stream, { ...sent, durable_name: name, description }, !isNew);
     const config = { ...sent, name, description };
+    // Only the answer itself is tested, so nothing waits for the meta leader's list.
     return isNew ? admin.createStream(config, false) : admin.updateStream(config);
   }
 

@@ -27,14 +27,19 @@ function listing(...answers: object[]): { admin: JetStreamAdmin; asked: string[]
 }
 
 it('a stream counts as created once the meta leader lists it', async () => {
-  const { admin, asked } = listing({ streams: null }, { streams: ['R'] }, { streams: ['R', 'S'] });
+  const { admin, asked } = listing(
+    { streams: null },
+    { error: { code: 503, err_code: 10_008 } },
+    { streams: ['R', 'S'] },
+  );
   await expect(admin.createStream({ name: 'S' })).resolves.toEqual({ did_create: true });
   expect(asked).toEqual(['CREATE.S', 'NAMES', 'NAMES', 'NAMES']);
 });
 
 it('a refused list does not undo a creation', async () => {
-  const { admin } = listing({ error: { code: 503, err_code: 10_008, description: 'unavailable' } });
+  const { admin, asked } = listing({ error: { code: 400, err_code: 10_003 } });
   await expect(admin.createStream({ name: 'S' })).resolves.toEqual({ did_create: true });
+  expect(asked).toEqual(['CREATE.S', 'NAMES']);
 });
 
 it('a message is deleted, or was gone already', async () => {
