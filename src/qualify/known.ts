@@ -39,7 +39,8 @@ const KNOWN: readonly KnownBug[] = [
   {
     title: 'A refused compare-and-set is stored',
     isLike: ({ traits, parts = [] }) =>
-      parts.includes('conflicts') && !traits.includes('1 replica'),
+      (parts.includes('conflicts') && !traits.includes('1 replica')) ||
+      parts.includes('copied conflicts'),
   },
   {
     title: 'A full stream stores what it refused',
@@ -84,7 +85,9 @@ const KNOWN: readonly KnownBug[] = [
     since: [2, 10, 14],
     before: [2, 11],
     isLike: ({ symptom, traits, parts = [] }) =>
-      symptom === 'lost' && parts.includes('duplicates') && !traits.includes('1 replica'),
+      symptom === 'lost' &&
+      (parts.includes('duplicates') || parts.includes('new messages')) &&
+      !traits.includes('1 replica'),
   },
   {
     title: 'A consumer waits for deleted messages',

@@ -4,6 +4,7 @@ import { counted, grouped } from '../base/text.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { Published, Refused } from './ledger.js';
 import type { Copy } from './losses.js';
+import { EXPECTED_REVISION } from './publisher.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
@@ -28,19 +29,28 @@ export function copiedRefusals(
   seqOf: (message: Published) => number | null,
 ): Obstacle[] {
   const copied = origins.flatMap(({ ledger, places }) =>
-    ledger.messages.flatMap((message) =>
-      message.isRejected === true && places.seqOf(message) === null ? (seqOf(message) ?? []) : [],
+    ledger.messages.filter(
+      (each) => each.isRejected === true && places.seqOf(each) === null && seqOf(each) !== null,
     ),
   );
-  return proven('misreported', 'copied refusals', copied, (seq, amount) => {
-    return `it has copied ${counted(amount, 'message')} that its origin did not accept, the first as ${grouped(seq)}`;
-  });
+  const isWrite = ({ headers = {} }: Published): boolean => EXPECTED_REVISION in headers;
+  const textOf = (first: Published, amount: number): string =>
+    `it has copied ${counted(amount, 'message')} that its origin did not accept, the first as ${grouped(seqOf(first)!)}`;
+  return [
+    ...proven('misreported', 'copied conflicts', copied.filter(isWrite), textOf),
+    ...proven(
+      'misreported',
+      'copied refusals',
+      copied.filter((each) => !isWrite(each)),
+      textOf,
+    ),
+  ];
 }
 
 /** A client takes the answer "duplicate" for a success, and does not send the message again. */
 export function falseDuplicates(refused: readonly Refused[], seqOf: Seen['seqOf']): Obstacle[] {
   const lost = refused.filter(({ message, isOriginal }) => isOriginal && seqOf(message) === null);
-  return proven('lost', 'false duplicates', lost, ({ message }, amount) => {
+  return proven('lost', 'new messages', lost, ({ message }, amount) => {
     const what = `${counted(amount, 'new message')} that it called a duplicate`;
     return `it lacks ${what}, the first on ${message.subject}`;
   });

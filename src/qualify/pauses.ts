@@ -48,14 +48,17 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   /** @param outlastsLoad  false: what is due at the end of the load may have to wait until limits are lifted */
   const stalled = (duties: readonly Duty[], outlastsLoad = stream.origin === null): Obstacle[] =>
     duties.flatMap(({ attempts, text, parts, ...rest }) => {
-      const inCalms = rules.calms.flatMap((calm) => rowsMs(attempts, calm, rules));
-      const ms = maxOf([
-        0,
-        ...inCalms,
-        ...(outlastsLoad ? [lastRowMs(attempts, rules), laterRowMs(attempts, rules)] : []),
-      ]);
+      const inCalms = rules.calms.map((calm) => rowsMs(attempts, calm, rules));
+      const atEndMs = outlastsLoad
+        ? Math.max(lastRowMs(attempts, rules), laterRowMs(attempts, rules))
+        : 0;
+      const ms = maxOf([atEndMs, ...inCalms.flat()]);
       if (ms <= rules.limitMs) return [];
-      const further = inCalms.filter((each) => each > rules.limitMs).length - 1;
+      const countOf = (all: readonly number[]): number =>
+        all.filter((each) => each > rules.limitMs).length;
+      // The row at the end may have begun in the last calm.
+      const further =
+        Math.max(countOf(inCalms.flat()), countOf([...inCalms.slice(0, -1).flat(), atEndMs])) - 1;
       const extent =
         further > 0 ? { parts: [...parts, FURTHER], amounts: { [FURTHER]: further } } : { parts };
       const found = { ...rest, ...extent, amount: Math.ceil(ms / 1_000), isFinal: true };

@@ -107,7 +107,7 @@ export class Places {
         acknowledged?.has(seq) !== true &&
         !mayForget(firstMs, dueMs),
     );
-    return proven('changed', 'sequences', early, ({ seq }, amount) => {
+    return proven('changed', 'unreached sequences', early, ({ seq }, amount) => {
       return `it gave out ${counted(amount, 'sequence')} that it has not reached, the first is ${grouped(seq)}`;
     });
   }

@@ -30,9 +30,15 @@ import {
   type SymptomResult,
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
-import type { Obstacle } from './symptoms.js';
+import type { Obstacle, Symptom } from './symptoms.js';
 import { DEPARTED, LIFTED, SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
+
+/** The symptoms that the check of the copies gives for the same contradiction. */
+const ALSO_SHOWS_AS: Partial<Record<Symptom, Symptom>> = {
+  shifted: 'duplicated',
+  changed: 'diverged',
+};
 
 const SHORT_AGE_MS = 60_000;
 /** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
@@ -188,7 +194,7 @@ export class StreamJudge {
       this.#obstacles,
       this.#inspected.filter(({ consumer }) => !named.has(consumer)),
     );
-    const { origin, origins, publisher, places } = this.stream;
+    const { origin, publisher } = this.stream;
     if (origin === null && seen !== null)
       pushAll(this.#obstacles, [
         ...storedRefusals(publisher.refused, seen.seqOf),
@@ -197,16 +203,13 @@ export class StreamJudge {
     pushAll(this.#obstacles, [
       ...this.#recovery.refusedByLimits,
       ...this.stream.alterations.obstacles,
-      ...copiedRefusals(origins, (message) => places.seqOf(message)),
       ...flaws,
       ...this.#pauses(checked),
     ]);
-    // Wrong content contradicts earlier reads too, which would only repeat that finding.
-    if (![...checked.differences, ...this.#obstacles, ...this.#earlier].some(isOfData))
-      pushAll(
-        this.#obstacles,
-        places.conflicts(hasSources(this.stream.config) && this.stream.mayLackMessages),
-      );
+    pushAll(
+      this.#obstacles,
+      this.#contradictions([...checked.differences, ...this.#obstacles, ...this.#earlier]),
+    );
     const works = this.#isOpen && this.#recovery.replicas.servers !== null;
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push('finished scaling');
@@ -229,8 +232,22 @@ export class StreamJudge {
     const result = this.#result(decide(reasons, evidence), reasons, reading);
     const look = new LastLook(this.stream, this.#recovery, this.#options);
     const lastLook = async (): Promise<Reason[]> =>
-      this.#doubts.unlessErased(await look.since(reading));
+      this.#doubts.unlessErased([
+        ...(await look.since(reading)),
+        ...this.#contradictions(found).map(symptomOf),
+      ]);
     return { result, reasons, works, isSound, lastLook };
+  }
+
+  /** What its reads so far prove. Wrong content contradicts earlier reads too, and is reported only once. */
+  #contradictions(known: readonly Pick<Reason, 'symptom'>[]): Obstacle[] {
+    const { origins, places, mayCopyAgain } = this.stream;
+    const isRepeated = ({ symptom }: Obstacle): boolean =>
+      known.some((each) => each.symptom === symptom || each.symptom === ALSO_SHOWS_AS[symptom]);
+    return [
+      ...places.conflicts(mayCopyAgain).filter((each) => !isRepeated(each)),
+      ...copiedRefusals(origins, (message) => places.seqOf(message)),
+    ];
   }
 
   /** One stall must not hide another, so only the consumer that has stalled gets no second wait. */
@@ -327,12 +344,8 @@ function findingsOf({ checked, flaws }: Reading): Reason[] {
   return [...checked.differences, ...flaws].map(symptomOf);
 }
 
-function isOfData({ symptom }: Pick<Reason, 'symptom'>): boolean {
-  return DATA_SYMPTOMS.some((each) => each === symptom);
-}
-
 function concernsContent(reason: Reason): boolean {
-  return isOfData(reason) && reason.symptom !== null && reason.consumer === null;
+  return DATA_SYMPTOMS.some((each) => reason.symptom === each && reason.consumer === null);
 }
 
 /** Whether `max_age` can remove an excess between two readings. With markers, one may be there for a moment. */

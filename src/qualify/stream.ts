@@ -250,11 +250,24 @@ export class TestedStream {
 
   /** Whether one of those can have removed a message so far. */
   get mayLackMessages(): boolean {
-    return [this, ...this.origins].some(
-      (stream) =>
-        stream.#hasRemovingClient ||
-        stream.mayHaveAged ||
-        mayHaveOverflowed(stream.periods(0), stream.#sent, stream.subjectOf),
+    return [this, ...this.origins].some((stream) => stream.#mayHaveRemoved);
+  }
+
+  /** Whether it can have removed a message of a source, and so fetch it again. Copied markers and messages of workloads can remove some. */
+  get mayCopyAgain(): boolean {
+    return (
+      hasSources(this.config) &&
+      (this.#mayHaveRemoved ||
+        this.hasMarkers ||
+        this.origins.some(({ workloads }) => workloads.size > 0))
+    );
+  }
+
+  get #mayHaveRemoved(): boolean {
+    return (
+      this.#hasRemovingClient ||
+      this.mayHaveAged ||
+      mayHaveOverflowed(this.periods(0), this.#sent, this.subjectOf)
     );
   }
 

@@ -201,10 +201,10 @@ export class ServerInjector {
     this.ended.add(slot);
     if (losesDisk) this.wiped.add(slot);
     streams.gone(slot);
-    const known = server.failures.size;
+    const known = server.failures.length;
     await end(server);
-    for (const failure of [...server.failures.values()].slice(known)) {
-      const text = `nats-server ${server.name} ${failure}`;
+    for (const failure of server.failures.slice(known)) {
+      const text = `nats-server ${server.name} ${failure.text}`;
       onEvent({ kind: 'violation', property: 'orderly stop', slot, seq: null, text, atMs: now() });
     }
     if (losesDisk) rmSync(server.storeDir, { recursive: true, force: true });

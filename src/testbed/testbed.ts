@@ -108,7 +108,7 @@ export class Testbed implements FaultedServers, AsyncDisposable {
 
   get crashes(): Crash[] {
     return this.servers.servers.flatMap(({ name: server, died, hasCrashed, failures }) => {
-      const all = [...failures].map(([kind, text]): Crash => {
+      const all = failures.map(({ kind, text }): Crash => {
         return { server, blame: 'cluster', hasDied: false, kind, text };
       });
       if (died === null) return all;

@@ -75,8 +75,8 @@ export class NatsServer implements AsyncDisposable {
   readonly #options: ServerOptions;
   /** @internal The program of the next start. */
   binary: string;
-  /** @internal How starts and orderly stops went wrong by the server's own fault: the first text of each kind. */
-  readonly failures = new Map<string, string>();
+  /** @internal How starts and orderly stops went wrong by the server's own fault. */
+  readonly failures: { readonly kind: string; readonly text: string }[] = [];
   #ports: Ports | null = null;
   #process: OwnedProcess | null = null;
   /** Resolves when the last queued stop or restart is over; null: none is in progress. */
@@ -423,8 +423,7 @@ export class NatsServer implements AsyncDisposable {
   }
 
   #noteFailure(kind: string, log?: string): void {
-    if (this.failures.has(kind)) return;
-    this.failures.set(kind, log === undefined ? kind : `${kind}: ${lastWordsIn(log)}`);
+    this.failures.push({ kind, text: log === undefined ? kind : `${kind}: ${lastWordsIn(log)}` });
   }
 
   /** Undefined: it was not running. */

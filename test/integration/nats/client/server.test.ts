@@ -114,10 +114,13 @@ onServer('server: one process', () => {
     await using server = await NatsServer.start({ binary });
     await server.stop();
     expect(server.log).toContain('Server Exiting');
-    expect([...server.failures.values()]).toEqual(['crashed while it stopped: panic: planted']);
+    expect(server.failures).toMatchObject([{ text: 'crashed while it stopped: panic: planted' }]);
     writeFileSync(binary, '#!/bin/sh\necho "[FTL] planted"\nexit 1');
     await expect(server.restart()).rejects.toMatchObject({ code: 'harness' });
-    expect([...server.failures.keys()]).toEqual(['crashed while it stopped', 'does not start']);
+    expect(server.failures.map(({ kind }) => kind)).toEqual([
+      'crashed while it stopped',
+      'does not start',
+    ]);
     rmSync(dir, { recursive: true });
   });
 
