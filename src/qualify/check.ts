@@ -24,7 +24,7 @@ type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 /** The part of every difference from the ledger. */
 export const MESSAGES = 'messages';
 /** The parts of a loss that was not repaired. */
-export const LOST = [MESSAGES, 'for good'];
+export const LOST = [MESSAGES, 'permanent'];
 /** The part of a loss that no replica can make good. */
 const EVERYWHERE = 'every replica';
 

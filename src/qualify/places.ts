@@ -1,6 +1,6 @@
 /**
- * Notes what a stream gives out under each sequence, to any reader at any time. A sequence has one
- * content for good, and a message one sequence. Times are milliseconds since 1970.
+ * Records what each reader gets under each sequence of a stream. The content of a sequence must never
+ * change, and a message must have only one sequence. Times are milliseconds since 1970.
  */
 import { counted, grouped } from '../base/text.js';
 import type { Published } from './ledger.js';
@@ -93,7 +93,7 @@ export class Places {
   }
 
   /**
-   * What it gave out under a sequence that no replica has reached.
+   * Finds the reads whose sequence is higher than any replica has reached.
    *
    * @param dueMs  the replicas have caught up since then
    */
