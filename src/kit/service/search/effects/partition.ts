@@ -23,8 +23,6 @@ const SHORTEST = '15s';
 const LONGEST_MS = 45_000;
 /** By default the JavaScript client gives up a server after 10 attempts, and the others after 60. */
 const ATTEMPTS = 12;
-/** A client that has not tried to connect for this long has given up, or backs off. */
-const SILENT_MS = 8_000;
 /** The server looks at a consumer once in each period of its threshold, and then asks the cluster. */
 const EXPIRY_SLACK_MS = 10_000;
 const LOOK_EVERY_MS = 200;
@@ -113,9 +111,12 @@ export function outlasted(partition: Partition, { service }: Injection): Proof {
     : missed('noEffect', `${plain(listed(expiry.left))} had not expired after ${length}`);
 }
 
-/** A refused attempt does not show whose it is, so one quick connection among several could make them all. */
-export function mayStillGiveUp(connections: number, attempts: number, silentMs: number): boolean {
-  return (connections > 1 || attempts < ATTEMPTS) && silentMs < SILENT_MS;
+/**
+ * A refused attempt does not show whose it is, so one quick connection among several could make them all.
+ * Silence shows nothing: the client may back off, or the machine may have stood still.
+ */
+export function mayStillGiveUp(connections: number, attempts: number): boolean {
+  return connections > 1 || attempts < ATTEMPTS;
 }
 
 /** Nothing arrives for a third of the shortest time. Then connections break, and new ones are refused. */
@@ -130,12 +131,8 @@ async function outlastClient(
   await passes(thirdMs, signal);
   const accept = service.proxies.reject();
   await passes(2 * thirdMs, signal);
-  let last = { attempts: attempts(), atMs: Date.now() };
-  const isTrying = (): boolean =>
-    mayStillGiveUp(connections, last.attempts, Date.now() - last.atMs);
-  while (isTrying() && Date.now() < untilMs && (await passes(LOOK_EVERY_MS, signal))) {
-    if (attempts() > last.attempts) last = { attempts: attempts(), atMs: Date.now() };
-  }
+  while (mayStillGiveUp(connections, attempts()) && Date.now() < untilMs)
+    if (!(await passes(LOOK_EVERY_MS, signal))) break;
   await heal();
   accept();
   return null;

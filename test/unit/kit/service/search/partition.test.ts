@@ -6,8 +6,8 @@ import {
 import type { Injection } from '../../../../../src/kit/service/search/injection.js';
 
 it('12 attempts end a partition only if they are those of one connection', () => {
-  expect([mayStillGiveUp(1, 11, 0), mayStillGiveUp(1, 12, 0)]).toEqual([true, false]);
-  expect([mayStillGiveUp(2, 100, 0), mayStillGiveUp(2, 100, 8_000)]).toEqual([true, false]);
+  expect([mayStillGiveUp(1, 11), mayStillGiveUp(1, 12)]).toEqual([true, false]);
+  expect(mayStillGiveUp(2, 100)).toBe(true);
 });
 
 it.each([
