@@ -105,12 +105,13 @@ export class Disturbances {
     );
   }
 
+  /** Whether a freeze or a partition can have cut a server off between these times. */
+  readonly isHeld = (fromMs: number, untilMs: number): boolean =>
+    [...this.#holds.values()].some((hold) => hold.fromMs <= untilMs && fromMs <= hold.untilMs);
+
   /** Whether a request of this time can have reached two leaders, or was replayed after a restart. */
   mayRepeat(fromMs: number, untilMs: number): boolean {
-    const isHeld = [...this.#holds.values()].some(
-      (hold) => hold.fromMs <= untilMs && fromMs <= hold.untilMs,
-    );
-    return isHeld || this.exitsBetween(fromMs, untilMs).length > 0;
+    return this.isHeld(fromMs, untilMs) || this.exitsBetween(fromMs, untilMs).length > 0;
   }
 
   /** Whether a request with a permanent error can have taken effect, as when its server was stopping. */

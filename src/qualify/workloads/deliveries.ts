@@ -28,12 +28,13 @@ interface Fate {
   readonly acks: { readonly atMs: number; hasFailed: boolean }[];
   /** When each confirmed one was sent, and when its answer came. */
   readonly confirmations: { readonly sentMs: number; readonly atMs: number }[];
-  /** The deliveries in spite of that. `mayBeLate`: it is a push that can be a former leader's. */
+  /** The deliveries in spite of that. A push `isOvertaken` if a later one has a higher number. */
   readonly repeats: {
     readonly ackedMs: number;
     readonly confirmedMs: number;
     readonly atMs: number;
-    readonly mayBeLate: boolean;
+    readonly isPush: boolean;
+    readonly isOvertaken: boolean;
   }[];
 }
 
@@ -42,6 +43,8 @@ export interface Excuses {
   /** The consumer can have lost its latest state. */
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
   readonly isUpset: (fromMs: number, untilMs: number) => boolean;
+  /** A leader can have been cut off. */
+  readonly isHeld: (fromMs: number, untilMs: number) => boolean;
   /** By when a delivery that was sent at this time has arrived. */
   readonly passedUntilMs: (sentMs: number) => number;
   /** When the faults were over. */
@@ -127,15 +130,14 @@ export class Deliveries {
     [fate.deliveredMs, fate.deliverySeq] = [atMs, deliverySeq];
     // A push follows the messages that were pushed before it, and so the time when they were sent.
     const sinceMs = pulledMs ?? this.newest.sentMs;
-    const mayBeLate =
-      pulledMs === null && (this.#hasFlowControl || deliverySeq <= this.newest.deliverySeq);
     const confirmed = fate.confirmations.findLast((each) => each.atMs < sinceMs);
     if (fate.seqs.has(seq) && confirmed !== undefined)
       fate.repeats.push({
         ackedMs: confirmed.sentMs,
         confirmedMs: confirmed.atMs,
         atMs,
-        mayBeLate,
+        isPush: pulledMs === null,
+        isOvertaken: deliverySeq <= this.newest.deliverySeq,
       });
     fate.seqs.add(seq);
     if (message.sentMs > this.newest.sentMs) this.newest = { sentMs: message.sentMs, deliverySeq };
@@ -201,7 +203,7 @@ export class Deliveries {
 
   audit(
     title: string,
-    { mayForget, isUpset, passedUntilMs, overMs }: Excuses,
+    { mayForget, isUpset, isHeld, passedUntilMs, overMs }: Excuses,
     { held, isAcknowledged }: Pick<Seen, 'held' | 'isAcknowledged'>,
   ): Obstacle[] {
     const fates = [...this.#fates];
@@ -213,9 +215,15 @@ export class Deliveries {
     const movedText = (how: string) => (first: (typeof moved)[0], amount: number) =>
       `${title} delivered ${counted(amount, 'message')} ${how}: ` +
       `the first is message ${grouped(first.own)} as ${grouped(first.other)}`;
-    const isExcused = ({ ackedMs, confirmedMs, atMs, mayBeLate }: Fate['repeats'][0]): boolean =>
-      mayForget(ackedMs, atMs) ||
-      (mayBeLate && isUpset(atMs, atMs) && atMs <= passedUntilMs(confirmedMs));
+    const isExcused = (repeat: Fate['repeats'][0]): boolean => {
+      const { ackedMs, confirmedMs, atMs, isPush, isOvertaken } = repeat;
+      const mayBeFormerLeaders =
+        (isOvertaken && isUpset(atMs, atMs)) || (this.#hasFlowControl && isHeld(atMs, atMs));
+      return (
+        mayForget(ackedMs, atMs) ||
+        (isPush && mayBeFormerLeaders && atMs <= passedUntilMs(confirmedMs))
+      );
+    };
     const repeated = fates.flatMap(([, { seqs, repeats }]) =>
       repeats.every(isExcused) ? [] : [...seqs][0]!,
     );

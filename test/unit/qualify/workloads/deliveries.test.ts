@@ -7,7 +7,8 @@ const MESSAGE = { id: 0, subject: 's', size: 16, sentMs: 1, seq: 1 };
 
 const EMPTY = { held: new Map(), isAcknowledged: () => false };
 
-const TIMES = { overMs: 100, passedUntilMs: new Disturbances().passedUntilMs };
+const { passedUntilMs, isHeld } = new Disturbances();
+const TIMES = { overMs: 100, passedUntilMs, isHeld };
 
 /** Its message was delivered, and the acknowledgement was confirmed at 20 ms. */
 function confirmed(hasFlowControl = false): Deliveries {
@@ -48,10 +49,10 @@ it.each([
 });
 
 it.each([
-  ['near a fault', 99, true, []],
-  ['without a fault', 99, false, ['redelivered']],
-  ['later than a fault can hold it', 3_000, true, ['redelivered']],
-])('with flow control a push comes again under a new number, %s', (_, atMs, isUpset, symptoms) => {
+  ['in a partition', 99, 15, []],
+  ['near a step-down', 99, Infinity, ['redelivered']],
+  ['in a partition that began long after the confirmation', 9_000, 8_000, ['redelivered']],
+])('with flow control a push comes again under a new number, %s', (_, atMs, cutMs, symptoms) => {
   const deliveries = confirmed(true);
   deliveries.add(
     { ...MESSAGE, sentMs: 21, seq: 2 },
@@ -59,7 +60,10 @@ it.each([
     50,
   );
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 3, pulledMs: null }, atMs);
-  expect(symptomsOf(deliveries, false, isUpset)).toEqual(symptoms);
+  const faults = new Disturbances();
+  faults.hold('partition', cutMs);
+  const excuses = { ...faults, mayForget: () => false, isUpset: () => true };
+  expect(deliveries.audit('it', excuses, EMPTY).map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
 it('a push that comes again under an old number is late only as long as a fault can hold it', () => {
