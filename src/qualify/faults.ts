@@ -36,7 +36,7 @@ export interface FaultOutcome {
   /** For a freeze or a partition: how long it lasted. */
   forMs?: number;
   server: string | null;
-  /** For a partition: the separated replicas. */
+  /** For a partition: the separated servers, in the words of a scenario, whose `r1` is `n1`. */
   links?: string;
   /** For a fault that acts on no single server: its consumer, or its streams. */
   readonly on?: string;

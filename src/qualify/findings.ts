@@ -36,10 +36,10 @@ export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
   return [...crashes, ...ofStreams];
 }
 
-/** What a finding concerns: `ORDERS`, `books of ORDERS` or `a server`. */
+/** What a finding concerns: `ORDERS`, `books of ORDERS`, `the workload deletes of ORDERS` or `a server`. */
 export function subjectOf(finding: Pick<Finding, 'stream' | 'consumer' | 'workload'>): string {
   const { stream, consumer, workload } = finding;
-  const client = consumer ?? workload;
+  const client = consumer ?? (workload && `the workload ${workload}`);
   return client === undefined ? (stream ?? 'a server') : `${client} of ${stream!}`;
 }
 

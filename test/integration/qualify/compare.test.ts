@@ -273,6 +273,7 @@ describe('a bug of the old version does not hide', () => {
 
   it.each<[string, Partial<Finding>, Partial<Finding>]>([
     ['the same symptom on another client', { workload: 'lifecycle' }, {}],
+    ['a consumer with the name of a workload', { workload: 'deletes' }, { consumer: 'deletes' }],
     [
       'another kind of crash',
       { parts: ['crashed while it stopped'] },
@@ -289,6 +290,14 @@ describe('a bug of the old version does not hide', () => {
       outcomeOf({ ...run, findings: [{ ...run.findings[0]!, ...own }] }),
     );
     expect(assess(Array<Pair>(7).fill(pair as unknown as Pair), rules).result).toBe('worse');
+  });
+
+  it('every run knows both versions, so that neither gets a check that the other lacks', () => {
+    const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
+    const cells = rowsOf([scenario], { binary: 'old', upgradeTo: 'new' }).flatMap(
+      (row) => row.cells,
+    );
+    expect(cells.map(({ compared }) => compared)).toEqual(Array(6).fill(['old', 'new']));
   });
 
   it('a regression that needs another seed', () => {
