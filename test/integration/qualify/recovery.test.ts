@@ -17,6 +17,7 @@ import { Room } from '../../../src/qualify/room.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import { weightsIn } from '../../../src/qualify/weights.js';
+import { Deliveries } from '../../../src/qualify/workloads/deliveries.js';
 import type { WorkloadName } from '../../../src/qualify/workloads/list.js';
 import type { Seen } from '../../../src/qualify/workloads/workload.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
@@ -164,6 +165,47 @@ it('before an update, a consumer reports no work and owes a message', async () =
   const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
   expect(await recovery.inspectConsumers(held)).toMatchObject([{ symptom: 'skipped' }]);
 }, 60_000);
+
+it('a skip counts first deliveries and redeliveries apart', async () => {
+  const { stream, recovery, admin } = await afterFaults({});
+  admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
+  const held = new Map([1, 2, 3].map((seq) => [seq, stream.ledger.add('S', 16, 0)]));
+  using _delivered = vi
+    .spyOn(Deliveries.prototype, 'deliveredMs')
+    .mockImplementation((message) => Number(message === held.get(1)));
+  expect(await recovery.proofs({ ...NOTHING, held })).toMatchObject([
+    { symptom: 'skipped', amount: 3, amounts: { redeliveries: 1, 'first deliveries': 2 } },
+  ]);
+}, 60_000);
+
+it.each([
+  ['a fault', true, undefined],
+  ['no fault', false, 'undelivered'],
+])(
+  'a consumer has numbered its only delivery of a message, near %s',
+  async (_, isUpset, symptom) => {
+    const disturbances = new Disturbances();
+    if (isUpset) disturbances.upset('kill', Date.now(), false);
+    const consumer = { max_deliver: 1 };
+    const { stream, admin } = await afterFaults({}, {}, { consumer, disturbances });
+    admin.consumerInfo = () => Promise.resolve({ delivered: { consumer_seq: 1 } });
+    const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
+    expect((await stream.consumers[0]!.inspect(held))?.symptom).toBe(symptom);
+  },
+);
+
+it('a stuck mirror and an outdated replica say how much is wrong', async () => {
+  const { stream: origin } = await afterFaults({});
+  for (const seq of [1, 2, 3]) origin.ledger.acknowledge(origin.ledger.add('S', 200, 0), seq);
+  const mirror = await afterFaults({ mirror: { name: 'S' }, max_msg_size: 1_024 }, {}, { origin });
+  const changed = await afterFaults({}, { deny_purge: true, max_consumers: 5 });
+  expect(
+    await Promise.all([mirror, changed].map((each) => each.recovery.replicas.inspect())),
+  ).toMatchObject([
+    { symptom: 'stuck', amounts: { sequences: 3 } },
+    { symptom: 'outdated', amounts: { deny_purge: 1, max_consumers: 1 } },
+  ]);
+});
 
 it('a skip is proved in a stream that takes no update', async () => {
   const { stream, recovery, admin } = await afterFaults({});

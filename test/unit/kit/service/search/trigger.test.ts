@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest';
+import type { Exchange } from '../../../../../src/kit/service/outside/exchanges.js';
 import { Traffic, type Step } from '../../../../../src/kit/service/proxy/traffic.js';
 import type { KnownService } from '../../../../../src/kit/service/search/baseline.js';
 import type { FaultPoint } from '../../../../../src/kit/service/search/fault-point.js';
 import type { FaultTarget } from '../../../../../src/kit/service/search/injection.js';
 import { sitesIn } from '../../../../../src/kit/service/search/sites.js';
 import { Trigger } from '../../../../../src/kit/service/search/trigger.js';
+import type { Service } from '../../../../../src/kit/service/service.js';
 import { deliveryOf } from '../../../../support/nats/steps.js';
 
 const STREAMS = [
@@ -90,4 +92,33 @@ it('an outage in the work on a subscription does not come at a delivery', () => 
   const steps = [delivery('in.paid'), request('in.paid', 'in.*'), request('in.sent', 'in.*')];
   const point = { fault: 'partition', service: 'shop', subject: 'in.*' } as const;
   expect(strike(point, steps, steps).struck).toEqual([steps[1]]);
+});
+
+it('an exchange that another instance makes is struck there, and its pin says so', async () => {
+  const traffic = new Traffic();
+  const services = ['shop', 'shop-2'].map((name) => ({ name, group: 'shop' }) as Service);
+  const parts = { traffic, signal: new AbortController().signal };
+  const struck: string[] = [];
+  const point = { fault: 'loseDependencyRequest', service: 'shop', at: 'ready', nth: 1 } as const;
+  const trigger = new Trigger(
+    { ...point, exchange: 5 },
+    {
+      target: { parts, services } as unknown as FaultTarget,
+      slowestHandlerMs: 0,
+      shape: { bytes: 100, after: null, nth: 1 },
+      baseline: null,
+      onHit: ({ service }) => struck.push(service.name),
+    },
+  );
+  for (const service of services) await trigger.onMoment('ready', service);
+  const passes = (service: string, bytes: number): boolean => {
+    const exchange = { service, dependency: 'db', bytes, responseBytes: 0, previous: null };
+    return traffic.exchanges.intercept(exchange as Exchange, 'request');
+  };
+  expect([passes('shop', 9), passes('shop-2', 9), passes('shop-2', 100)]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  expect([struck, trigger.point]).toEqual([['shop-2'], { ...point, nth: 2, exchange: 2 }]);
 });
