@@ -51,6 +51,9 @@ const OPTIONAL = [
   'subject_transform',
   'subjects',
 ];
+/** Servers report these also while they are off. */
+const SWITCHES = ['allow_rollup_hdrs', 'deny_delete', 'deny_purge', 'sealed'];
+const DEFAULTS: Json = { storage: 'file', retention: 'limits' };
 /** Servers set these as delete markers and schedules need them. */
 const SET_FOR_ROLLUPS = ['allow_msg_ttl', 'allow_rollup_hdrs', 'deny_purge'];
 /** After a change of these, earlier messages could not be recognised. */
@@ -151,9 +154,10 @@ export function hasSources(config: Json): boolean {
   return listOf(config['sources']).length > 0;
 }
 
-/** The subject that has this token in place of each wildcard of a pattern. */
+/** A subject of a pattern. Its wildcards get different tokens, so a transform cannot swap them unseen: `a`, `a2`. */
 export function filled(pattern: string, token: string): string {
-  return pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, token);
+  let nth = 0;
+  return pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, () => (++nth === 1 ? token : token + nth));
 }
 
 /** A stream without subjects takes those of its name. */
@@ -226,14 +230,17 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
   return [...limits, ...others];
 }
 
-/** A server may add defaults to a mapping, but not to `metadata`. */
+/** A server may add defaults to a mapping, but not to `metadata`, nor to the keys that select messages. */
 function wantedOf(key: string, sent: Json, answer: Json): unknown {
   const inner = sent[key];
   // Servers have no default for these keys, so a cleared one has to stay cleared.
-  if (key === 'max_consumers' && key in sent) return Math.max(0, numberOf(inner)) || -1;
-  if (['consumer_limits', 'subject_delete_marker_ttl'].includes(key) && key in sent) return inner;
-  if (key === 'placement' && key in sent && settingOf(inner) === undefined) return undefined;
-  if (inner === null && ['metadata', 'republish'].includes(key)) return undefined;
+  if (key === 'max_consumers') return Math.max(0, numberOf(inner)) || -1;
+  if (key === 'subjects' && originsOf(sent).length === 0) return patternsOf(sent as StreamConfig);
+  if (FIXED.includes(key) || key === 'consumer_limits') return inner;
+  if (settingOf(inner) === undefined && !isImplied(sent, key)) {
+    if (OPTIONAL.includes(key) || SWITCHES.includes(key)) return undefined;
+    if (key in DEFAULTS) return DEFAULTS[key];
+  }
   if (!isObject(inner)) return isBinding(sent, key) ? inner : answer[key];
   // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.
   if (key === 'republish' && inner['dest'] === '>') return answer[key];
@@ -246,9 +253,20 @@ function isBinding(sent: Json, key: string): boolean {
   const value = sent[key];
   const isPlain =
     typeof value === 'number' ? value > 0 : typeof value === 'boolean' || textOf(value) !== '';
+  return isPlain && key !== 'mirror_direct' && !isImplied(sent, key);
+}
+
+function isImplied(sent: Json, key: string): boolean {
   const needsRollups =
     isSet(sent['subject_delete_marker_ttl']) || isSet(sent['allow_msg_schedules']);
-  return isPlain && key !== 'mirror_direct' && !(needsRollups && SET_FOR_ROLLUPS.includes(key));
+  return needsRollups && SET_FOR_ROLLUPS.includes(key);
+}
+
+/** The answer to an update, with the default window of the one before it, unless the update changes that default. */
+export function withWindowOf(before: Json, sent: Json, answer: Json): Json {
+  const isDefault = !isSet(sent['duplicate_window']) && originsOf(sent).length === 0;
+  const isSame = isDefault && numberOf(before['max_age']) === numberOf(sent['max_age']);
+  return isSame ? { ...answer, duplicate_window: before['duplicate_window'] } : answer;
 }
 
 /** Whether two values of a key differ in more than defaults and the servers' own metadata. */

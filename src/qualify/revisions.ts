@@ -3,7 +3,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert, minOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
-import { changedKeys, factsOfConfig, forServer, isSet, replicasOf } from './config.js';
+import {
+  changedKeys,
+  factsOfConfig,
+  forServer,
+  isSet,
+  replicasOf,
+  withWindowOf,
+} from './config.js';
 import type { StreamConfig } from './config.js';
 import type { Span } from './disturbances.js';
 import type { LimitPeriod } from './limits.js';
@@ -147,7 +154,10 @@ export class Revisions {
 
   /** Notes the servers' answer to the latest configuration. */
   confirm(answer: Json): void {
-    Object.assign(this.#all.at(-1)!, { answer, isRefused: false });
+    const [before, latest] = [this.#latest[0]!, this.#all.at(-1)!];
+    const hadDefault = before.answer !== undefined && !isSet(before.config['duplicate_window']);
+    latest.answer = hadDefault ? withWindowOf(before.answer!, latest.config, answer) : answer;
+    latest.isRefused = false;
     for (const earlier of this.#all.slice(0, -1)) earlier.isReplaced = true;
   }
 

@@ -30,6 +30,9 @@ const OPTIONAL = [
   'sample_freq',
 ];
 
+/** Every version knows these, and keeps -1 as "no limit". */
+const LIMITS = ['max_ack_pending', 'max_deliver'];
+
 /**
  * The settings that a consumer has to have. The servers' answer adds only their defaults.
  * Upstream: consumer.go, setConsumerConfigDefaults.
@@ -37,14 +40,18 @@ const OPTIONAL = [
 export function wantedSettings(sent: Json, answer: Json): Json {
   const isDefault = (key: string): boolean => !OPTIONAL.includes(key) || key === 'max_batch';
   const isReplaced = (key: string, value: unknown): boolean =>
-    !isSet(value) || numberOf(value) < 0 || (key === 'ack_wait' && isSet(sent['backoff']));
+    !isSet(value) ||
+    numberOf(value) < (LIMITS.includes(key) ? -1 : 0) ||
+    (key === 'ack_wait' && isSet(sent['backoff']));
   return { ...withoutKeys(answer, (key) => !isDefault(key)), ...withoutKeys(sent, isReplaced) };
 }
 
 /** The keys in which a replica differs. One that only one version reports counts if it was sent. */
 export function changedSettings(reported: Json, wanted: Json, sent: Json): string[] {
   const isComparable = (key: string): boolean =>
-    OPTIONAL.includes(key) || key in sent || (key in wanted && key in reported);
+    OPTIONAL.includes(key) ||
+    key in sent ||
+    (key in wanted && (key in reported || [...LIMITS, 'max_waiting'].includes(key)));
   return Object.keys({ ...wanted, ...reported }).filter(
     (key) => key !== 'num_replicas' && isComparable(key) && differs(reported[key], wanted[key]),
   );

@@ -159,7 +159,9 @@ function isIntact({ kind, sent, answer }: Asset, copy: Json): boolean {
     );
   const wanted = { ...answer, ...own };
   const keys =
-    kind === 'stream' ? changedKeys(copy, own, wanted) : changedSettings(copy, wanted, own);
+    kind === 'stream'
+      ? changedKeys(copy, { ...own, name: answer['name'] }, wanted)
+      : changedSettings(copy, wanted, own);
   return keys.length === 0 && (kind === 'consumer' || replicasOf(copy) === replicasOf(sent));
 }
 

@@ -1,0 +1,51 @@
+/** A server's answer is no proof of the settings that it should have taken. */
+import { expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { changedKeys, filled } from '../../../src/qualify/config.js';
+import { Revisions } from '../../../src/qualify/revisions.js';
+import {
+  changedSettings,
+  wantedSettings,
+} from '../../../src/qualify/workloads/consumer-changes.js';
+
+const source = (filter: string): Json => ({ sources: [{ name: 'O', filter_subject: filter }] });
+
+it.each<[Json, Json, string[]]>([
+  [{}, { subjects: ['S'], storage: 'file', max_consumers: -1, sealed: false }, []],
+  [{}, { subjects: ['S', 'T'] }, ['subjects']],
+  [{ subjects: ['a', 'b'] }, { subjects: ['a'] }, ['subjects']],
+  [source('o.>'), source('o.*'), ['sources']],
+  [{ mirror: { name: 'O' } }, { mirror: { name: 'O', filter_subject: 'a' } }, ['mirror']],
+  [source('o.>'), { deny_purge: true, storage: 'memory' }, ['deny_purge', 'storage']],
+  [{ ...source('o.>'), subject_delete_marker_ttl: 1e9 }, { allow_rollup_hdrs: true }, []],
+])('a stream that is sent %j and confirms %j', (given, confirmed, keys) => {
+  const sent = { name: 'S', ...given };
+  const answer = { ...sent, ...confirmed };
+  expect(changedKeys(answer, sent, answer)).toEqual(keys);
+});
+
+it.each<[Json, string[]]>([
+  [{ description: 'new' }, ['duplicate_window']],
+  [{ max_age: 1e9 }, []],
+  [{ duplicate_window: 1e9 }, []],
+])('the update %j shortens the default window', (changes, keys) => {
+  const first = { name: 'S', subjects: ['s'] };
+  const revisions = new Revisions(first, null);
+  revisions.confirm({ ...first, duplicate_window: 120e9 });
+  const config = { ...revisions.send(changes).config, duplicate_window: 1e9 };
+  revisions.confirm(config);
+  expect(revisions.outdatedKeys({ config })).toEqual(keys);
+});
+
+it.each<[Json, Json, Json, string[]]>([
+  [{ max_deliver: -1 }, { max_deliver: 20 }, { max_deliver: 20 }, ['max_deliver']],
+  [{ max_deliver: -5 }, { max_deliver: -1 }, { max_deliver: -1 }, []],
+  [{}, { max_ack_pending: 50 }, {}, ['max_ack_pending']],
+  [{}, { of_one_version: 1 }, {}, []],
+])('a consumer that is sent %j, confirms %j and reports %j', (sent, answer, reported, keys) => {
+  expect(changedSettings(reported, wantedSettings(sent, answer), sent)).toEqual(keys);
+});
+
+it('each wildcard of a subject gets a token of its own', () => {
+  expect(filled('s.*.x*.>', 'a')).toBe('s.a.x*.a2');
+});
