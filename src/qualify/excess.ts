@@ -21,8 +21,8 @@ export interface Rules {
   readonly subjectOf: (message: Published) => string | null;
   /** Of the messages as they were read, with the headers of their workloads and sources. */
   readonly sizes?: ReadonlyMap<Published, number>;
-  /** Those that are the first of their subject, and so replace none. */
-  readonly firsts?: ReadonlySet<Published>;
+  /** How many messages were sent on each subject. */
+  readonly counts: ReadonlyMap<string | null, number>;
   readonly sightings: Sightings;
   /** When the reading began. */
   readonly readMs: number;
@@ -58,7 +58,7 @@ const MEASURES = {
     }).length;
   },
   max_age: ({ held, seen, readMs }, limitNs) =>
-    loadHeldSince(readMs - limitNs / 1e6 - EXPIRY_GRACE_MS, held, seen).length,
+    heldSince(readMs - limitNs / 1e6 - EXPIRY_GRACE_MS, held, seen).length,
 } satisfies Record<string, Measure>;
 
 type Limit = keyof typeof MEASURES;
@@ -69,16 +69,16 @@ const REMOVING = Object.keys(MEASURES) as Limit[];
  * The sequences that a copy had before a time. One that catches up may count their age from then on.
  * Upstream: filestore.go, startAgeChk.
  */
-export function loadHeldSince(
+export function heldSince(
   sinceMs: number,
   held: Copy['held'],
   seen: readonly Sighting[],
 ): number[] {
   const from = seen.findLastIndex(({ atMs }) => atMs < sinceMs);
   const last = from < 0 ? 0 : minOf(seen.slice(from).map((each) => each.last));
-  // The messages of a workload can have a time of their own.
+  // A message with a time to live has a check of its own.
   return [...held].flatMap(([seq, each]) =>
-    seq <= last && each && each.headerBytes === undefined ? seq : [],
+    seq <= last && each && each.headers?.['Nats-TTL'] === undefined ? seq : [],
   );
 }
 
@@ -98,9 +98,13 @@ export function excessIn(
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
     const taken = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
-    const load = taken.filter(([, each]) => each.headerBytes === undefined);
-    const isFirst = (message: Published): boolean => rules.firsts?.has(message) === true;
-    const lasts = [load.findLast(([, each]) => isFirst(each)), load.at(-1), taken.at(-1)];
+    const replaces = (message: Published): boolean =>
+      mayReplace(
+        message,
+        configsAt(message, periods),
+        rules.counts.get(rules.subjectOf(message)) ?? 0,
+      );
+    const lasts = [taken.findLast(([, each]) => !replaces(each)), taken.at(-1)];
     const seen = rules.sightings.get(server) ?? [];
     const excessOf = (
       key: Limit,
@@ -116,7 +120,11 @@ export function excessIn(
         .filter((last) => last !== undefined)
         .map(([lastSeq, last]) => {
           const messages = taken.filter(([seq]) => seq <= lastSeq);
-          return excessOf(key, messages, admittersOf(last, periods, isFirst(last)));
+          // One of these had to leave room for it, and for all before it.
+          const configs = replaces(last)
+            ? periods.map(({ facts }) => facts.config)
+            : configsAt(last, periods);
+          return excessOf(key, messages, configs);
         });
     const amounts = [
       ...removing.map(
@@ -152,18 +160,15 @@ function refusingKeys(config: Json): Limit[] {
   return keys.filter((key): key is Limit => key in MEASURES);
 }
 
-/** The configurations of which one had to leave room for a message, and for all before it. */
-function admittersOf(
-  message: Published,
-  periods: readonly LimitPeriod[],
-  isFirst: boolean,
-): Json[] {
-  const own = configsAt(message, periods);
-  // A stream that is over its limits takes a message that replaces another, as a rollup does.
-  const mayReplace =
-    message.headerBytes !== undefined ||
-    (!isFirst && own.some((each) => limitOf(each, 'max_msgs_per_subject') < Infinity));
-  return mayReplace ? periods.map(({ facts }) => facts.config) : own;
+/**
+ * A stream that is over its limits takes a message that replaces another. Upstream: filestore.go, storeRawMsg.
+ *
+ * @param sent  on its subject, which may also have a delete marker
+ */
+function mayReplace(message: Published, configs: readonly Json[], sent: number): boolean {
+  const pushesOut = (config: Json): boolean =>
+    config['discard_new_per_subject'] !== true && sent >= limitOf(config, 'max_msgs_per_subject');
+  return message.headers?.['Nats-Rollup'] !== undefined || (sent > 1 && configs.some(pushesOut));
 }
 
 function configsAt(

@@ -6,14 +6,18 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
 import { discardsOld } from '../verify/retention.js';
 import { factsOfConfig, limitOf } from './config.js';
-import { loadHeldSince } from './excess.js';
+import { heldSince } from './excess.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import { partsOf, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
 
-/** Returns what a server holds of these sequences. Errors: timeout, originRefused. */
-export type ReadCopy = (server: string, range: SeqRange) => Promise<Copy['held']>;
+/** Returns what a server holds of these sequences, and adds its delete markers to `markers`. Errors: timeout, originRefused. */
+export type ReadCopy = (
+  server: string,
+  range: SeqRange,
+  markers?: Map<number, string>,
+) => Promise<Copy['held']>;
 
 export interface LeftoversOptions {
   readonly admin: JetStreamAdmin;
@@ -43,7 +47,7 @@ export class Leftovers {
     this.#expired = new Map(
       seen.copies.map(({ server, held }) => [
         server,
-        loadHeldSince(dueMs, held, stream.watch.sightings.get(server) ?? []),
+        heldSince(dueMs, held, stream.watch.sightings.get(server) ?? []),
       ]),
     );
     const markers = stream.expiredMarkers.filter((seq) => !seen.held.has(seq));
@@ -56,7 +60,7 @@ export class Leftovers {
     return sumOf([...copies.values()], ({ messages }) => messages);
   }
 
-  /** The load that had outlived `max_age` at the start of this wait. Errors: timeout, originRefused. */
+  /** The messages that had outlived `max_age` at the start of this wait. Errors: timeout, originRefused. */
   async findExpired(): Promise<Obstacle | null> {
     const { monitor, read } = this.#options;
     for (const [server, seqs] of this.#expired) {
@@ -76,7 +80,8 @@ export class Leftovers {
     const { clients, origin, ownsMarkers } = this.#stream;
     const isSpending = clients.some((each) => 'isSpent' in each);
     if (!isSpending && !ownsMarkers) return this.#orphans();
-    if (!isSpending && origin !== null) return together([await this.#kept(), this.#orphans()]);
+    if (!isSpending && origin !== null)
+      return together([(await this.#kept()) ?? (await this.#keptMarkers()), this.#orphans()]);
     return (
       (await this.#overdue()) ?? together([await this.#kept(), this.#uneven(), this.#orphans()])
     );
@@ -114,6 +119,19 @@ export class Leftovers {
     const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
     const amount = this.#spent.length - this.#spent.indexOf(seq);
     return { symptom: 'lingering', amount, parts: ['spent messages'], text };
+  }
+
+  /** The replicas of a copy may differ in their counts, so each one is read. */
+  async #keptMarkers(): Promise<Obstacle | null> {
+    const { servers, read } = this.#options;
+    for (const server of this.#spent.length === 0 ? [] : servers) {
+      const markers = new Map<number, string>();
+      await read(server, { first: this.#spent[0]!, last: this.#spent.at(-1)! }, markers);
+      const { length: amount } = this.#spent.filter((seq) => markers.has(seq));
+      const text = `${server} keeps ${counted(amount, 'delete marker')} beyond its time`;
+      if (amount > 0) return { symptom: 'lingering', amount, parts: ['markers'], text };
+    }
+    return null;
   }
 
   /**

@@ -1,5 +1,5 @@
-/** Asks a stream for the last message of its subjects, as a KV bucket is read. Its index can differ from its store. */
-import { spread } from '../base/collections.js';
+/** Asks a stream for single messages, by subject as a KV bucket is read, and by sequence. Its index can differ from its store. */
+import { countsBy, spread } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { StoredMessage } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -9,11 +9,13 @@ import type { Checked } from './check.js';
 import { hasSources } from './config.js';
 import { foundInStore } from './ledger.js';
 import type { Copy } from './losses.js';
+import type { ReportedCopy } from './misreports.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 
-/** Of the subjects that it holds, and again of those that it has emptied. */
+/** Of each of these: the subjects with several messages, those with one, and those that it has emptied. */
 const SUBJECTS_MAX = 100;
+const SEQUENCES_MAX = 20;
 
 type Admin = Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>;
 type Stream = Pick<TestedStream, 'name' | 'config' | 'ledger' | 'subjectOf' | 'identify'>;
@@ -30,31 +32,54 @@ export class Lookups {
   readonly #admin: Admin;
   readonly #stream: Stream;
   readonly #misses: Miss[] = [];
+  /** The sequences of held messages that a get has denied, or answered with another message. */
+  readonly #denied: number[] = [];
+  readonly #swapped: number[] = [];
 
   constructor(admin: Admin, stream: Stream) {
     this.#admin = admin;
     this.#stream = stream;
   }
 
-  /** Errors: timeout, originRefused. @param held  what its leader has just given back, up to the sequence `end` */
-  async ask(held: Copy['held'], end: number): Promise<void> {
+  /** Errors: timeout, originRefused. @param copy  what its leader has just given back, up to the sequence `end` */
+  async ask(copy: Pick<ReportedCopy, 'held' | 'markers'>, end: number): Promise<void> {
+    await this.#askBySubject(copy, end);
+    for (const [seq, message] of spread([...copy.held], SEQUENCES_MAX)) {
+      const stored = await this.#at(seq);
+      if (stored === null) this.#denied.push(seq);
+      else if (stored.seq !== seq || this.#stream.identify(foundInStore(stored)) !== message)
+        this.#swapped.push(seq);
+    }
+  }
+
+  async #askBySubject(
+    { held, markers = new Map() }: Pick<ReportedCopy, 'held' | 'markers'>,
+    end: number,
+  ): Promise<void> {
     const { ledger, subjectOf: storedAs } = this.#stream;
     const lasts = new Map<string, number>();
     for (const [seq, message] of held) {
       const subject = message && storedAs(message);
       if (subject !== null) lasts.set(subject, seq);
     }
-    const sent = new Set(ledger.messages.flatMap((message) => storedAs(message) ?? []));
-    const emptied = [...sent].filter((subject) => !lasts.has(subject));
-    for (const subject of [[...lasts.keys()], emptied].flatMap((all) =>
-      spread(all, SUBJECTS_MAX),
-    )) {
+    for (const [seq, subject] of markers)
+      lasts.set(subject, Math.max(seq, lasts.get(subject) ?? 0));
+    const sent = countsBy(ledger.messages, storedAs);
+    const isBusy = (subject: string): boolean => (sent.get(subject) ?? 0) > 1;
+    const groups = [
+      [...lasts.keys()].filter(isBusy),
+      [...lasts.keys()].filter((subject) => !isBusy(subject)),
+      [...sent.keys()].filter((subject) => subject !== null).filter((each) => !lasts.has(each)),
+    ];
+    for (const subject of groups.flatMap((all) => spread(all, SUBJECTS_MAX))) {
       const [seq = 0, last] = [lasts.get(subject), await this.#last(subject)];
       const kind =
         last === null || (last.seq < seq && this.#isOf(subject, last))
           ? await this.#missing(seq)
           : await this.#judge(subject, last, held, end);
-      if (kind !== null) this.#misses.push({ subject, seq: Math.max(seq, last?.seq ?? 0), kind });
+      // A marker expires by itself.
+      if (kind === null || (kind === 'gone' && markers.has(seq))) continue;
+      this.#misses.push({ subject, seq: Math.max(seq, last?.seq ?? 0), kind });
     }
   }
 
@@ -64,6 +89,7 @@ export class Lookups {
     const stale = this.#misses.filter(
       ({ seq, kind }) => kind === 'stale' || (kind === 'gone' && removedMs(seq) === Infinity),
     );
+    const denied = this.#denied.filter((seq) => removedMs(seq) === Infinity);
     const textOf =
       (what: string) =>
       ({ subject, seq }: Miss, amount: number): string =>
@@ -76,6 +102,12 @@ export class Lookups {
         textOf('it gives a message that it never stored as the last'),
       ),
       ...proven('misreported', 'subjects', stale, textOf('it misreads the last message')),
+      ...proven('changed', 'gets', this.#swapped, (seq, amount) => {
+        return `it answers ${counted(amount, 'get')} with another message, the first is for ${grouped(seq)}`;
+      }),
+      ...proven('misreported', 'gets', denied, (seq, amount) => {
+        return `a get does not find ${counted(amount, 'message')} that it holds, the first is ${grouped(seq)}`;
+      }),
     ];
   }
 

@@ -1,4 +1,5 @@
 /** Reads all copies of a stream, and checks them against what was published. */
+import { countsBy } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { numberOf } from '../base/json.js';
 import type { StreamState } from '../core/stream/types.js';
@@ -58,8 +59,8 @@ export class StreamCopies {
     this.#options = options;
   }
 
-  readonly readCopy: ReadCopy = (server, range) =>
-    readCopy(this.#options.access, this.#stream, server, range);
+  readonly readCopy: ReadCopy = (server, range, markers) =>
+    readCopy(this.#options.access, this.#stream, server, range, markers);
 
   /** Of a queue, only the leader can be read. */
   toRead(): readonly string[] {
@@ -79,7 +80,7 @@ export class StreamCopies {
     const leader = this.#options.monitor.leaderOf(this.#stream.name);
     const asked = copies.find(({ server }) => server === leader) ?? copies[0];
     if (asked !== undefined && this.#recovery.replicas.servers !== null)
-      await lookups.ask(asked.held, asked.before.last).catch((error: unknown) => {
+      await lookups.ask(asked, asked.before.last).catch((error: unknown) => {
         failures.push(`its subjects could not be read: ${toErrorData(error).message}`);
       });
     const check: Check = () =>
@@ -144,14 +145,13 @@ export class StreamCopies {
 
   #excessIn(copies: readonly ReportedCopy[], readMs: number): Obstacle[] {
     const { origin, revisions, subjectOf, sizes, watch, ledger } = this.#stream;
-    const firsts = new Map(ledger.messages.toReversed().map((each) => [subjectOf(each), each]));
     const periods = origin === null ? this.#stream.periods(readMs) : [];
     return excessIn(copies, {
       configs: revisions.possible,
       periods,
       subjectOf,
       sizes,
-      firsts: new Set(firsts.values()),
+      counts: countsBy(ledger.messages, subjectOf),
       sightings: watch.sightings,
       readMs,
     });

@@ -1,11 +1,20 @@
 /** The limits of a stream, against a store that applies drawn ones or overlooks one. */
 import { expect, it } from 'vitest';
+import { countsBy } from '../../../src/base/collections.js';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import { factsOfConfig, refusingLimits } from '../../../src/qualify/config.js';
-import { excessIn, oversized } from '../../../src/qualify/excess.js';
+import { excessIn, heldSince, oversized } from '../../../src/qualify/excess.js';
 import { Ledger, sizeAsRead, type Published } from '../../../src/qualify/ledger.js';
 import type { Sighting } from '../../../src/qualify/sightings.js';
+
+const RULES = {
+  periods: [],
+  subjectOf: () => 'a',
+  counts: new Map(),
+  sightings: new Map(),
+  readMs: 0,
+};
 
 const LIMITS = {
   max_msgs: 10,
@@ -66,6 +75,7 @@ function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0):
   };
   const excess = excessIn([copy], {
     configs: [last],
+    counts: countsBy(held, ({ subject }) => subject),
     periods,
     subjectOf: ({ subject }) => subject,
     sightings: new Map([['n1', seen]]),
@@ -92,9 +102,8 @@ it.each([
   ['memory', 0],
 ])('a small message in a %s store takes the bytes of its record', (storage, length) => {
   const held = new Map([[1, new Ledger(0).add('a', 16, 0)]]);
-  const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
   const configs = [{ storage, max_bytes: 40 }];
-  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...rules, configs })).toHaveLength(
+  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...RULES, configs })).toHaveLength(
     length,
   );
 });
@@ -116,7 +125,8 @@ it.each<[Json, number, string[]]>([
   [{ max_msg_size: 100 }, 25, ['max_msg_size']],
   [{ max_msgs: 2, discard: 'new' }, 15, []],
   [{ max_msgs: 2, discard: 'new' }, 25, ['max_msgs']],
-  [{ max_msgs: 2, max_msgs_per_subject: 5, discard: 'new' }, 25, []],
+  [{ max_msgs: 2, max_msgs_per_subject: 4, discard: 'new' }, 25, []],
+  [{ max_msgs: 2, max_msgs_per_subject: 5, discard: 'new' }, 25, ['max_msgs']],
 ])('an update to %j is in force from 20 on, and a message is taken at %i', (limits, atMs, keys) => {
   const ledger = new Ledger(0);
   for (const [at, sentMs] of [1, 2, 3, atMs].entries())
@@ -126,7 +136,7 @@ it.each<[Json, number, string[]]>([
     return { facts, fromMs: [0, 10, 30][at]!, untilMs: [20, 40, 50][at]! };
   });
   const held = new Map(ledger.messages.map((each) => [each.seq!, each]));
-  const rules = { configs: [{}], periods, subjectOf: () => 'a', sightings: new Map(), readMs: 50 };
+  const rules = { ...RULES, configs: [{}], periods, counts: new Map([['a', 4]]), readMs: 50 };
   const found = [
     ...excessIn([{ server: 'n1', held, upTo: Infinity }], rules),
     ...oversized(ledger.messages, periods),
@@ -143,7 +153,7 @@ it.each([1, 2])('a full stream must not take the message of a workload (%i perio
   });
   const held = new Map(ledger.messages.map((each) => [each.seq!, each]));
   const configs = [periods.at(-1)!.facts.config];
-  const rules = { configs, periods, subjectOf: () => 'a', sightings: new Map(), readMs: 20 };
+  const rules = { ...RULES, configs, periods, readMs: 20 };
   expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toMatchObject([
     { amount: 1, parts: ['max_msgs'] },
   ]);
@@ -153,44 +163,53 @@ it.each([{ max_msgs: 1 }, { max_msgs_per_subject: 1 }, { max_bytes: 100 }])(
   'delete markers count toward %j',
   (limit) => {
     const held = new Map([[1, new Ledger(0).add('a', 16, 0)]]);
-    const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
     const copy = { server: 'n1', held, upTo: Infinity, markers: new Map([[2, 'a']]) };
-    expect(excessIn([copy], { ...rules, configs: [limit] })).toMatchObject([{ amount: 1 }]);
+    expect(excessIn([copy], { ...RULES, configs: [limit] })).toMatchObject([{ amount: 1 }]);
   },
 );
 
-it.each([true, false])(
-  'a bucket takes a message over its lowered limit; a new key: %s',
-  (isNew) => {
-    const ledger = new Ledger(0);
-    const held = new Map(
-      [1, 2, 3].map((seq) => [
-        seq,
-        { ...ledger.add(`k${seq}`, 16, 10 * seq), seq, acknowledgedMs: 10 * seq },
-      ]),
-    );
-    const periods = [9, 2].map((limit, at) => {
-      const config = { name: 'S', discard: 'new', max_msgs_per_subject: 1, max_msgs: limit };
-      return { facts: factsOfConfig(config), fromMs: 25 * at, untilMs: 25 * (at + 1) };
-    });
-    const rules = {
-      configs: [periods[1]!.facts.config],
-      periods,
-      subjectOf: ({ subject }: Published) => subject,
-      firsts: new Set(isNew ? held.values() : []),
-      sightings: new Map(),
-      readMs: 50,
-    };
-    expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toHaveLength(Number(isNew));
-  },
-);
+it.each<[string, Json, number, Partial<Published>, number]>([
+  ['on a new key', {}, 1, {}, 1],
+  ['that replaces another', {}, 2, {}, 0],
+  ['on a key with room', { max_msgs_per_subject: 9 }, 2, {}, 1],
+  ['on a key that refuses', { discard_new_per_subject: true }, 2, {}, 1],
+  ['with an id', {}, 1, { headerBytes: 50, headers: { 'Nats-Msg-Id': 'a' } }, 1],
+  ['with a rollup', {}, 1, { headerBytes: 50, headers: { 'Nats-Rollup': 'sub' } }, 0],
+])('a bucket takes a message over its lowered limit, %s', (_, own, sent, fields, length) => {
+  const ledger = new Ledger(0);
+  const messages = [1, 2, 3].map((seq) => {
+    return { ...ledger.add(`k${seq}`, 16, 10 * seq), seq, acknowledgedMs: 10 * seq, ...fields };
+  });
+  const periods = [9, 2].map((limit, at) => {
+    const config = { name: 'S', discard: 'new', max_msgs_per_subject: 1, max_msgs: limit, ...own };
+    return { facts: factsOfConfig(config), fromMs: 25 * at, untilMs: 25 * (at + 1) };
+  });
+  const rules = {
+    configs: [periods[1]!.facts.config],
+    periods,
+    subjectOf: ({ subject }: Published) => subject,
+    counts: new Map(messages.map(({ subject }) => [subject, sent])),
+    sightings: new Map(),
+    readMs: 50,
+  };
+  const held = new Map(messages.map((each) => [each.seq!, each]));
+  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toHaveLength(length);
+});
+
+it.each([
+  ['Nats-Rollup', [1]],
+  ['Nats-TTL', []],
+])('max_age applies to a message with %s, unless that is a time to live', (name, seqs) => {
+  const message = { ...new Ledger(0).add('a', 16, 0), headerBytes: 50, headers: { [name]: '1' } };
+  const seen = [{ first: 1, last: 1, messages: 1, atMs: 0 }];
+  expect(heldSince(10, new Map([[1, message]]), seen)).toEqual(seqs);
+});
 
 it('a stream that refuses messages may hold more than a limit that was lowered', () => {
   const ledger = new Ledger(0);
   const held = new Map([1, 2].map((seq) => [seq, ledger.add('a', 16, 0)]));
-  const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
   const configs = [{ max_msgs: 1, discard: 'new' }];
-  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...rules, configs })).toEqual([]);
+  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...RULES, configs })).toEqual([]);
 });
 
 it.each([
@@ -200,10 +219,9 @@ it.each([
   const message = new Ledger(0).add('a', 16, 0);
   const headers = [[name, 'S 1'] as const];
   const found = { seq: 1, timestamp: 0n, subject: 'a', payload: Buffer.alloc(16), headers };
-  const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
   const given = { configs: [{ max_bytes: 50 }], sizes: new Map([[message, sizeAsRead(found)]]) };
   const copy = { server: 'n1', held: new Map([[1, message]]), upTo: Infinity };
-  expect(excessIn([copy], { ...rules, ...given })).toHaveLength(length);
+  expect(excessIn([copy], { ...RULES, ...given })).toHaveLength(length);
 });
 
 it.each([

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { StoredMessage } from '../../../src/core/stream/types.js';
 import { Ledger, type Found, type Published } from '../../../src/qualify/ledger.js';
 import { Lookups } from '../../../src/qualify/lookups.js';
@@ -20,6 +20,10 @@ function stored(seq: number, nth = seq, subject = 'a'): StoredMessage {
   return { seq, payload, subject: Buffer.from(subject), headers: Buffer.alloc(0), timestamp: 0n };
 }
 
+function heldOf(seqs: readonly number[]): Map<number, Published> {
+  return new Map(seqs.map((seq) => [seq, messages[seq - 1]!]));
+}
+
 /** The reading has ended at sequence 2. */
 async function symptomsOf(
   seqs: readonly number[],
@@ -32,9 +36,10 @@ async function symptomsOf(
     messageAt: () => Promise.resolve(bySequence),
   };
   const lookups = new Lookups(admin, stream);
-  await lookups.ask(new Map(seqs.map((seq) => [seq, messages[seq - 1]!])), 2);
+  await lookups.ask({ held: heldOf(seqs) }, 2);
   return lookups
     .obstacles(() => removedMs)
+    .filter(({ parts }) => parts.includes('subjects'))
     .map(({ symptom }) => symptom)
     .join();
 }
@@ -67,4 +72,42 @@ it.each([
   ['what is removed', stored(2), stored(2), 'misreported'],
 ])('a read of an emptied subject gives %s', async (_, last, bySequence, symptoms) => {
   expect(await symptomsOf([], last, bySequence)).toBe(symptoms);
+});
+
+it.each([
+  ['the message', stored(1), Infinity, []],
+  ['none', null, Infinity, ['misreported']],
+  ['none, after a removal', null, 0, []],
+  ['another message', stored(1, 2), 0, ['changed']],
+])('a get by sequence gives %s', async (_, first, removedMs, symptoms) => {
+  const admin = {
+    lastMessage: () => Promise.resolve(stored(2)),
+    messageAt: (_: string, seq: number) => Promise.resolve(seq === 1 ? first : stored(seq)),
+  };
+  const lookups = new Lookups(admin, stream);
+  await lookups.ask({ held: heldOf([1, 2]) }, 2);
+  expect(lookups.obstacles(() => removedMs).map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it.each([
+  ['that it holds', stored(2, 0), ['misreported']],
+  ['that has expired', null, []],
+])('a read by subject denies a delete marker %s', async (_, marker, symptoms) => {
+  const admin = {
+    lastMessage: () => Promise.resolve(null),
+    messageAt: () => Promise.resolve(marker),
+  };
+  const lookups = new Lookups(admin, stream);
+  await lookups.ask({ held: new Map(), markers: new Map([[2, 'a']]) }, 2);
+  expect(lookups.obstacles(() => Infinity).map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it('a busy subject is asked for among many that have one message', async () => {
+  const own = new Ledger(0);
+  const subjects = Array.from({ length: 1_000 }, (_, at) => (at === 1 || at === 2 ? 'a' : `${at}`));
+  const held = new Map(subjects.map((subject, at) => [at + 1, own.add(subject, 16, 0)]));
+  const lastMessage = vi.fn((_: string, _subject: string) => Promise.resolve(null));
+  const admin = { lastMessage, messageAt: () => Promise.resolve(null) };
+  await new Lookups(admin, { ...stream, ledger: own }).ask({ held }, 1_000);
+  expect(lastMessage).toHaveBeenCalledWith('S', 'a');
 });
