@@ -47,6 +47,8 @@ class CompareAndSet implements Client {
   readonly #misread: number[] = [];
   /** The writes that expected the revision of a key which was gone. */
   readonly #outdated = new Set<Published>();
+  /** The writes that expected the revision of another key. */
+  readonly #borrowed = new Set<Published>();
   /** The keys that have taken no write since the faults. */
   readonly #unproved = new Set(KEYS);
 
@@ -78,8 +80,7 @@ class CompareAndSet implements Client {
         (write.expected > 0 && (gonesMs[at]! < write.message.sentMs || isMarked(write))),
     );
     const invented = stored.filter(
-      ({ message, expected }) =>
-        expected === REVISION_UNUSED || message.subject === this.#absentKey,
+      ({ message, expected }) => expected === REVISION_UNUSED || this.#borrowed.has(message),
     );
     const writesOf = countsBy(stored, ({ seq }) => seq);
     const replaced = (isRejected: boolean): number[] =>
@@ -158,12 +159,14 @@ class CompareAndSet implements Client {
   async #writeWrong(name: string): Promise<string | null> {
     const own = ownSubject(this.#context.configs()[0]!, name)!;
     const revision = this.#revisions.get(own)!;
+    const others = [...this.#revisions.keys()].filter((key) => key !== own);
     const writes = [
       ...[...new Set([0, revision - 1])].map((each) => [own, each] as const),
-      [this.#absentKey, revision] as const,
+      ...[this.#absentKey, ...others.slice(0, 1)].map((key) => [key, revision] as const),
     ];
     for (const [key, expected] of writes) {
-      const { failure, isRefused } = await this.#send(key, expected);
+      const { message, failure, isRefused } = await this.#send(key, expected);
+      if (key !== own) this.#borrowed.add(message);
       if (failure !== null && !isRefused) return failure;
     }
     return null;

@@ -46,6 +46,8 @@ export interface ConsumerResult {
 
 type Cause = 'the ack wait' | 'a nak';
 
+const MISTAKES: readonly Cause[] = ['the ack wait', 'a nak'];
+
 export class TestedConsumer implements Client, Changeable {
   readonly name: string;
   readonly sent: Json & { readonly durable_name: string };
@@ -58,6 +60,8 @@ export class TestedConsumer implements Client, Changeable {
   };
   /** The messages that its worker has refused last time. */
   readonly #refused = new Set<Published>();
+  /** The mistakes that its worker has yet to make since the faults, or since the latest update. */
+  #dueMistakes = [...MISTAKES];
   /** The changes that its replicas may have, the confirmed ones first. */
   #changes: readonly Json[] = [{}];
   /** An update without an answer may still happen, so only the same one follows it. */
@@ -137,6 +141,7 @@ export class TestedConsumer implements Client, Changeable {
     await admin.createDurable(stream, { ...this.sent, ...changes }, true);
     [this.#changes, this.#repeated] = [[changes], repeated];
     this.#changedMs = Date.now();
+    this.#dueMistakes = [...MISTAKES];
   }
 
   /** Resolves after the signal. */
@@ -146,29 +151,37 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   take(delivery: Delivery): void {
-    const { identify, prng, disturbances } = this.#context;
+    const { identify } = this.#context;
     this.#passes.add(delivery, Date.now());
     const found = identify(foundInDelivery(delivery));
     const message = selects(this.#plan, delivery.subject) ? found : null;
     if (message === null) this.#deliveries.foreign++;
     if (message === null || message === undefined) return void delivery.ack();
     const isFirst = this.#deliveries.add(message, delivery, Date.now());
-    const oneIn = isFirst ? CARELESS_ONE_IN.first : CARELESS_ONE_IN.again;
-    const isOpen = isFirst || (this.#isOpen(message) && this.#left(message) > 0);
-    const mistake = isOpen && disturbances.areOn ? prng.below('mistake', oneIn) : null;
-    const note = (isNak: boolean, hasFailed: boolean): void =>
-      void this.redeliveries[isNak ? 'a nak' : 'the ack wait'].push({
-        seq: delivery.seq,
-        atMs: Date.now(),
-        hasFailed,
-      });
-    if (!isFirst) note(this.#refused.delete(message), false);
-    if ((mistake === 0 || mistake === 1) && this.#left(message) > 0) note(mistake === 1, true);
-    if (mistake === 1) this.#refused.add(message);
-    if (mistake === 0) return;
-    if (mistake === 1) return delivery.nak();
+    const mistake = this.#mistakeWith(message, isFirst);
+    const note = (cause: Cause, hasFailed: boolean): void =>
+      void this.redeliveries[cause].push({ seq: delivery.seq, atMs: Date.now(), hasFailed });
+    if (!isFirst) note(this.#refused.delete(message) ? 'a nak' : 'the ack wait', false);
+    if (mistake !== undefined && this.#left(message) > 0) note(mistake, true);
+    if (mistake === 'the ack wait') return;
+    if (mistake === 'a nak') {
+      this.#refused.add(message);
+      return delivery.nak();
+    }
     const confirm = this.#deliveries.ack(message, Date.now());
     void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
+  }
+
+  /** Why its worker wants this delivery again. Undefined: it acknowledges it. */
+  #mistakeWith(message: Published, isFirst: boolean): Cause | undefined {
+    const { prng, disturbances } = this.#context;
+    const mayReturn = this.#isOpen(message) && this.#left(message) > 0;
+    if (!disturbances.areOn)
+      return disturbances.overMs > 0 && isFirst && mayReturn
+        ? this.#dueMistakes.shift()
+        : undefined;
+    if (!isFirst && !mayReturn) return undefined;
+    return MISTAKES[prng.below('mistake', CARELESS_ONE_IN[isFirst ? 'first' : 'again'])];
   }
 
   selects(message: Published): boolean {

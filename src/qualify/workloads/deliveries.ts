@@ -16,6 +16,8 @@ import type { Attempt, Seen } from './workload.js';
  */
 const TOGETHER_MS = 1_000;
 const LATEST_ACKS = 10;
+/** Without a fault, a push arrives within this time of a confirmation that was sent after it. */
+const PUSHED_WITHIN_MS = 3_000;
 
 interface Fate {
   readonly seqs: Set<number>;
@@ -35,6 +37,8 @@ interface Fate {
     readonly atMs: number;
     readonly isPush: boolean;
     readonly isOvertaken: boolean;
+    /** Only its time shows that it was sent after the confirmation. */
+    readonly isLateOnly: boolean;
   }[];
 }
 
@@ -130,7 +134,9 @@ export class Deliveries {
     [fate.deliveredMs, fate.deliverySeq] = [atMs, deliverySeq];
     // A push follows the messages that were pushed before it, and so the time when they were sent.
     const sinceMs = pulledMs ?? this.newest.sentMs;
-    const confirmed = fate.confirmations.findLast((each) => each.atMs < sinceMs);
+    const before = (untilMs: number): Fate['confirmations'][0] | undefined =>
+      fate.confirmations.findLast((each) => each.atMs < untilMs);
+    const confirmed = before(sinceMs) ?? before(pulledMs ?? atMs - PUSHED_WITHIN_MS);
     if (fate.seqs.has(seq) && confirmed !== undefined)
       fate.repeats.push({
         ackedMs: confirmed.sentMs,
@@ -138,6 +144,7 @@ export class Deliveries {
         atMs,
         isPush: pulledMs === null,
         isOvertaken: deliverySeq <= this.newest.deliverySeq,
+        isLateOnly: confirmed.atMs >= sinceMs,
       });
     fate.seqs.add(seq);
     if (message.sentMs > this.newest.sentMs) this.newest = { sentMs: message.sentMs, deliverySeq };
@@ -216,11 +223,12 @@ export class Deliveries {
       `${title} delivered ${counted(amount, 'message')} ${how}: ` +
       `the first is message ${grouped(first.own)} as ${grouped(first.other)}`;
     const isExcused = (repeat: Fate['repeats'][0]): boolean => {
-      const { ackedMs, confirmedMs, atMs, isPush, isOvertaken } = repeat;
+      const { ackedMs, confirmedMs, atMs, isPush, isOvertaken, isLateOnly } = repeat;
       const mayBeFormerLeaders =
         (isOvertaken && isUpset(atMs, atMs)) || (this.#hasFlowControl && isHeld(atMs, atMs));
       return (
         mayForget(ackedMs, atMs) ||
+        (isLateOnly && isUpset(confirmedMs, atMs)) ||
         (isPush && mayBeFormerLeaders && atMs <= passedUntilMs(confirmedMs))
       );
     };

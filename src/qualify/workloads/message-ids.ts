@@ -20,6 +20,8 @@ const WINDOW_MARGIN_MS = 2_000;
 const REPEATED_IDS = 40;
 /** After the faults, this many ids from the whole window are repeated. */
 const PROBED_IDS = 100;
+/** Each step then repeats this many from before the window. */
+const EXPIRED_IDS = 5;
 
 export const messageIds: Workload = {
   topic: 'message ids',
@@ -123,10 +125,11 @@ class MessageIds implements Client {
     return this.#ids.filter((id) => this.#knownUntilMs(storedMsOf(id) ?? 0) >= dueMs);
   }
 
-  /** The latest id that it should have forgotten, if there is one. */
+  /** Some ids that it should have forgotten, with the latest one. */
   #forgotten(): Id[] {
     const dueMs = Date.now() - this.#lifeMs;
-    return this.#ids.filter((id) => (storedMsOf(id) ?? Infinity) < dueMs).slice(-1);
+    const expired = this.#ids.filter((id) => (storedMsOf(id) ?? Infinity) < dueMs);
+    return spread(expired, EXPIRED_IDS);
   }
 
   async #send(id: Id): Promise<string | null> {

@@ -284,6 +284,22 @@ it.each([
   },
 );
 
+it.each<[string[], string | undefined]>([
+  [['n2'], 'n2 keeps 1 delete marker beyond its time'],
+  [[], undefined],
+])('an expired marker of a stream with sources stays on %j', async (keepers, text) => {
+  const { stream: origin } = await afterFaults({});
+  const config = { sources: [{ name: 'S' }], subject_delete_marker_ttl: 1e9 };
+  const { stream, admin, monitor } = await afterFaults(config, {}, { origin });
+  stream.markers.set(7, { subject: 'S', storedMs: 0 });
+  const read: ReadCopy = (server, _, markers) => {
+    if (keepers.includes(server)) markers?.set(7, 'S');
+    return Promise.resolve(new Map());
+  };
+  const leftovers = new Leftovers(stream, NOTHING, { admin, monitor, servers: ['n1', 'n2'], read });
+  expect((await leftovers.find())?.text).toBe(text);
+});
+
 it('the old markers of a stream with sources have to go, unless it has copied them', async () => {
   const markers = { subject_delete_marker_ttl: 1e9 };
   const { stream: origin } = await afterFaults(markers);
@@ -957,7 +973,8 @@ describe('a consumer whose stream has expired', () => {
     const { stream, recovery } = await afterFaults(config);
     const { ledger, publisher, consumers } = stream;
     vi.spyOn(publisher, 'mark').mockResolvedValue(true);
-    const [old, fresh] = [0, Date.now()].map((atMs) => {
+    // The worker wants the first two again.
+    const [ignored, refused, old, fresh] = [0, 0, 0, Date.now()].map((atMs) => {
       return { subject: 'S', data: ledger.payloadOf(ledger.add('S', 16, atMs)) };
     });
     const rest = {
@@ -968,7 +985,7 @@ describe('a consumer whose stream has expired', () => {
       ack: () => Promise.resolve(true),
       nak: vi.fn(),
     };
-    for (const delivery of [old!, ...deliveriesOf(fresh!)])
+    for (const delivery of [ignored!, refused!, old!, ...deliveriesOf(fresh!)])
       consumers[0]!.take({ headers: undefined, ...rest, ...delivery });
     expect((await recovery.audit(NOTHING)).map(({ symptom }) => symptom)).toEqual(symptoms);
   });

@@ -66,6 +66,16 @@ it.each([
   expect(deliveries.audit('it', excuses, EMPTY).map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
+it.each([
+  ['at once', 99, false, []],
+  ['much later', 9_000, false, ['redelivered']],
+  ['much later, near a fault', 9_000, true, []],
+])('the newest push comes again %s', (_, atMs, isUpset, symptoms) => {
+  const deliveries = confirmed();
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 2, pulledMs: null }, atMs);
+  expect(symptomsOf(deliveries, false, isUpset)).toEqual(symptoms);
+});
+
 it('a push that comes again under an old number is late only as long as a fault can hold it', () => {
   const deliveries = confirmed();
   deliveries.add(

@@ -95,6 +95,9 @@ async function run(
     nowMs += pauseMs;
   }
   const read = async (): Promise<string[]> => {
+    // A worker wants its first two messages again, and a real check waits for a third.
+    for (let left = consumers.length > 0 ? 2 : 0; left > 0; left--)
+      await publisher.mark().then(tick);
     await publisher.mark();
     if (bug === 'loses its last message')
       model.isDamaged = model.messages.delete(publisher.markers.at(-1)!.seq!);
@@ -271,6 +274,17 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 3_000 },
   ],
   ['jumps over a message', 'undelivered', { consumers: [PUSH] }],
+  ['repeats nothing new after the faults', 'undelivered', { consumers: [PULL] }],
+  [
+    'takes the revision of another key',
+    'overwritten',
+    { workloads: ['compareAndSet'], pauseMs: 1 },
+  ],
+  [
+    'keeps its first id for ever',
+    'lost',
+    { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 3_000 },
+  ],
   [
     'deletes what it does not find',
     'lost',

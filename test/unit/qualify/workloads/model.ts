@@ -59,6 +59,8 @@ export class Model {
   readonly #refused = new Map<string, Message>();
   #last = 0;
   #deliveries = 0;
+  /** The last sequence from before the end of the faults. */
+  #overSeq = Infinity;
 
   constructor(config: Json, bug: string | null, prng: Prng) {
     this.#config = config;
@@ -83,6 +85,8 @@ export class Model {
         if (this.#unanswered.has(seq) && this.#has('skips what it has not answered')) continue;
         const nth = (this.#counts.get(`${consumer.name} ${seq}`) ?? 0) + 1;
         if (isOpen && nth > 2 && this.#has('delivers only twice')) continue;
+        if (nth > 1 && this.#overSeq < seq && this.#has('repeats nothing new after the faults'))
+          continue;
         if (this.#loses()) continue;
         this.#counts.set(`${consumer.name} ${seq}`, nth);
         const ack = (): Promise<boolean> =>
@@ -100,6 +104,7 @@ export class Model {
   /** The faults have changed every consumer. */
   endFaults(): void {
     this.#written.clear();
+    this.#overSeq = this.#last;
     for (const [name, config] of this.#has('changes consumers') ? this.#consumers : [])
       this.#consumers.set(name, { ...config, ...('ack_wait' in config && { ack_wait: 9 }) });
   }
@@ -265,7 +270,10 @@ export class Model {
       earlier.length === 0
         ? this.#has('takes any revision of a missing key') ||
           (/key\d$/.test(message.subject) && this.#has('takes the revision of a removed key'))
-        : Number(expected) > this.#last && this.#has('takes a future revision');
+        : Number(expected) > this.#last
+          ? this.#has('takes a future revision')
+          : Number(expected) > earlier.at(-1)!.seq &&
+            this.#has('takes the revision of another key');
     if (isStale && !this.#has('ignores revisions') && !isLax() && !isInvented()) {
       this.#refused.set(message.subject, message);
       if (this.#has('stores what it refuses')) this.#store(message);
@@ -314,7 +322,8 @@ export class Model {
     if (!this.isLossy && id === 'id-0' && this.#has('forgets its oldest id')) return false;
     if (!this.isLossy && id === 'id-3' && this.#has('forgets an old id')) return false;
     const windowMs = numberOf(this.#config['duplicate_window']) / 1e6 || 120_000;
-    return Date.now() < known.atMs + windowMs || this.#has('keeps ids for ever');
+    const isKept = (): boolean => id === 'id-0' && this.#has('keeps its first id for ever');
+    return Date.now() < known.atMs + windowMs || isKept() || this.#has('keeps ids for ever');
   }
 
   #stage(message: Message, header: (name: string) => string): Json {
