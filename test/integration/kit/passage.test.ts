@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { sumOf } from '../../../src/base/collections.js';
 import type { Address } from '../../../src/kit/service/outside/address.js';
 import { Exchanges } from '../../../src/kit/service/outside/exchanges.js';
 import { Listener } from '../../../src/kit/service/outside/listener.js';
 import { Passage } from '../../../src/kit/service/outside/passage.js';
 import { ClientProcess } from '../../../src/kit/service/proxy/client-process.js';
+import type { Unfinished } from '../../../src/kit/service/proxy/in-hand.js';
 
 it('a dependency that responds in parts may finish after its response is lost', async () => {
   const exchanges = new Exchanges();
@@ -32,4 +34,30 @@ it('a dependency that responds in parts may finish after its response is lost', 
   client.write('work');
   await Promise.all([once(client, 'error'), once(far, 'error')]);
   expect(performance.now() - fromMs).toBeGreaterThan(190);
+});
+
+it.each([
+  ['never responds has an exchange for each message', false, [8, 4]],
+  ['has responded before may be sent several at once', true, [5, 12]],
+])('a dependency that %s', async (_, responds, sizes) => {
+  const [exchanges, process] = [new Exchanges(), new ClientProcess(() => undefined)];
+  const caller = { service: 'a', dependency: 'db', process, exchanges };
+  const greet = (far: Socket): unknown =>
+    far.on('error', () => undefined).once('data', () => responds && far.write('hello'));
+  await using db = await Listener.open(createServer(greet));
+  const address = { host: '127.0.0.1', port: db.port } as Address;
+  await using proxy = await Listener.open(
+    createServer((near) => new Passage(near, address, caller)),
+  );
+  const client = connect(proxy.port, '127.0.0.1').on('error', () => undefined);
+  if (responds) await Promise.all([once(client, 'data'), client.write('hello')]);
+  const total = (): number => sumOf(exchanges.all, ({ bytes }) => bytes);
+  const [one, other] = ['a', 'b'].map((label) => ({ step: { label } }) as Unfinished);
+  for (const message of [one!, one!, other!]) {
+    vi.spyOn(process.inHand, 'current', 'get').mockReturnValue(message);
+    const before = total();
+    client.write('line');
+    await expect.poll(total).toBe(before + 4);
+  }
+  expect(exchanges.all.map(({ bytes }) => bytes)).toEqual(sizes);
 });

@@ -4,6 +4,7 @@ import { Transform } from 'node:stream';
 import { abort } from '../../../nats/servers/route-proxy.js';
 import { timestamp } from '../clock.js';
 import type { ClientProcess } from '../proxy/client-process.js';
+import type { Unfinished } from '../proxy/in-hand.js';
 import type { Address } from './address.js';
 import type { Exchange, Exchanges } from './exchanges.js';
 import { WORDING_BYTES, wordingsOf } from './wording.js';
@@ -28,6 +29,8 @@ export class Passage {
   #last: Exchange | null = null;
   /** The beginning of its request. */
   #head = Buffer.alloc(0);
+  /** The message that the service had in hand at its latest request. */
+  #message: Unfinished | null = null;
   #isAnswered = true;
   #answeredMs = 0;
   #isClosing = false;
@@ -76,7 +79,10 @@ export class Passage {
   #onRequest(piece: Buffer): boolean {
     if (this.#caller === null) return true;
     const { service, dependency, process, exchanges } = this.#caller;
-    if (this.#isAnswered) {
+    // A dependency that never responds, as a sink of logs, has an exchange for each message.
+    const isNext = this.#answeredMs === 0 && this.#message !== process.inHand.current;
+    this.#message = process.inHand.current;
+    if (this.#isAnswered || (isNext && this.#last!.lost === null)) {
       const previous = this.#last && { bytes: this.#last.bytes, atMs: this.#last.atMs };
       const start = {
         service,
