@@ -57,6 +57,7 @@ export async function sendRequest(
       } catch (error) {
         const failure = failureOf(subject, error);
         const seen = seenInError(failure);
+        if (hasNoResponders(failure)) traffic.withoutResponders++;
         return retry || hasNoResponders(failure) ? seen : { value: null };
       }
     });

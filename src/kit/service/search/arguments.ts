@@ -47,8 +47,8 @@ export function checkPoint(point: FaultPoint): void {
       'arm',
       'sameInstance needs a kill before the end of a handler, and alone: true',
     );
-  if (point.dueAtStart === true && fault !== 'killBeforeAck')
-    throw ruleError('arm', "dueAtStart needs fault: 'killBeforeAck'");
+  if (point.dueAtStart === true && !/^killBefore(Ack|Term|Reply)$/.test(fault))
+    throw ruleError('arm', 'dueAtStart needs a kill before an ack, a term or a reply');
   if (point.staysOpen === true && fault !== 'losePublishAck')
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
   for (const key of NAMES) {

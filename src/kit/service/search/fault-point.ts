@@ -104,7 +104,7 @@ export interface FaultPoint {
   readonly alone?: boolean;
   /** Of a kill with `alone`: the others are disconnected right after the restart, before an early redelivery. Default false. */
   readonly sameInstance?: boolean;
-  /** Of `killBeforeAck`: the service starts again only when its messages are due, as after a long crash. Default false. */
+  /** Of a kill before an ack, a term or a reply: the service starts again only when its messages are due, as after a long crash. Default false. */
   readonly dueAtStart?: boolean;
   /** Of `losePublishAck`: only the response is lost, and the connection stays open. Default false. */
   readonly staysOpen?: boolean;

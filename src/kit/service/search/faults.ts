@@ -6,7 +6,7 @@ import type { ExchangePart } from '../outside/exchanges.js';
 import * as connection from './effects/connection.js';
 import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
-import { endedBeforeTheAck, killUntilDue } from './effects/due-at-start.js';
+import { endedWhileDue, killUntilDue } from './effects/due-at-start.js';
 import { handedOver, killAndHandOver } from './effects/hand-over.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
@@ -78,14 +78,16 @@ const ENDS: readonly FaultTrigger[] = ['ack', 'reply'];
 
 const kill = (on: Injection): Promise<ending.Ending> => ending.endProcess('SIGKILL', on);
 
-function killBefore(at: FaultTrigger, frame: string, finds: string): SearchFault {
+/** At the end of a handler, its message comes again. */
+function killBeforeEnd(at: FaultTrigger, happens: string, finds: string): SearchFault {
+  const edge = ENDS.includes(at) ? 'first' : undefined;
   return row({
     frame: { at, passes: false },
     hits: 'process',
-    points: atFrames(at, { tries: 1, edge: ENDS.includes(at) ? 'first' : undefined }),
-    effect: kill,
-    proof: ending.endedWithoutTheFrame,
-    happens: `The service is killed, and its ${frame} is lost.`,
+    points: alsoDueAtStart(at, atFrames(at, { tries: 1, edge })),
+    effect: killUntilDue,
+    proof: endedWhileDue,
+    happens,
     shows: 'Its connections closed.',
     finds,
   });
@@ -121,28 +123,39 @@ function lose(at: 'ack' | 'term', frame: string, finds: string): SearchFault {
 
 /** @internal */
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
-  killBeforeAck: row({
-    frame: { at: 'ack', passes: false },
-    hits: 'process',
-    points: alsoDueAtStart(atFrames('ack', { tries: 1, edge: 'first' })),
-    effect: killUntilDue,
-    proof: endedBeforeTheAck,
-    happens:
-      'The service is killed, and its ack is lost. In one more trial for each consumer (`due at its start`), the message is due again before the service starts. That needs a single instance, and early redeliveries without `recoverWithin`.',
-    shows: 'Its connections closed.',
-    finds: 'A redelivery is counted twice.',
-  }),
+  killBeforeAck: killBeforeEnd(
+    'ack',
+    'The service is killed, and its ack is lost. In one more trial (`due at its start`), the message is due again before the service starts. That needs a single instance, and early redeliveries without `recoverWithin`.',
+    'A redelivery is counted twice.',
+  ),
   killAfterAck: killAfter('ack', 'ack', 3, 'It acknowledges before it writes.'),
-  killBeforeTerm: killBefore('term', 'term', 'A dead letter is written twice.'),
+  killBeforeTerm: killBeforeEnd(
+    'term',
+    'The service is killed, and its term is lost. It also has the trial `due at its start`.',
+    'A dead letter is written twice.',
+  ),
   killAfterTerm: killAfter(
     'term',
     'term',
     2,
     'It gives a message up before it writes the dead letter.',
   ),
-  killBeforePublish: killBefore('publish', 'message', 'It marks a message as sent too early.'),
+  killBeforePublish: row({
+    frame: { at: 'publish', passes: false },
+    hits: 'process',
+    points: atFrames('publish', { tries: 1 }),
+    effect: kill,
+    proof: ending.endedWithoutTheFrame,
+    happens: 'The service is killed, and its message is lost.',
+    shows: 'Its connections closed.',
+    finds: 'It marks a message as sent too early.',
+  }),
   killAfterPublish: killAfter('publish', 'message', 2, 'It publishes again without a message id.'),
-  killBeforeReply: killBefore('reply', 'reply', 'A repeated request takes effect twice.'),
+  killBeforeReply: killBeforeEnd(
+    'reply',
+    'The service is killed, and its reply is lost. In one more trial (`due at its start`), `nats.request()` repeats the request as soon as the service has subscribed. That needs a single instance, and no `recoverWithin`.',
+    'A repeated request takes effect twice.',
+  ),
   killAfterReply: killAfter('reply', 'reply', 3, 'It replies before it writes.'),
   loseAck: lose('ack', 'an ack', 'It recognises only the messages from before its start.'),
   loseTerm: lose('term', 'a term', 'It recognises only the dead letters from before its start.'),

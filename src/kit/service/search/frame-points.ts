@@ -1,11 +1,11 @@
 /** The points at the frames that a service sends and receives. */
 import { matches } from '../../../verify/selection.js';
-import { INPUTS, type Step } from '../proxy/traffic.js';
+import { HTTP, INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
 import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
-import { groupBy, sitesIn } from './sites.js';
+import { isAt, sitesIn } from './sites.js';
 
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
@@ -64,23 +64,23 @@ export function atFrames(
   };
 }
 
-/** A service may take messages before it has loaded its state. Another instance would get them first. */
-export function alsoDueAtStart(find: PointFinder): PointFinder {
+/**
+ * A service may take messages before it has loaded the state for their kind. Another instance would
+ * get them first. An HTTP request is repeated at once in any trial.
+ */
+export function alsoDueAtStart(trigger: FaultTrigger, find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
     const { baseline, options } = setting;
-    const mayHelp = options.redelivery !== 'ackWait' && options.recoverWithin === undefined;
-    if ('cause' in goals || !mayHelp) return goals;
-    const single = baseline.services.filter(({ hasSiblings }) => !hasSiblings);
-    const own = goals.filter(({ points }) =>
-      single.some(({ name }) => name === points[0]!.service),
-    );
-    const bySource = groupBy(own, ({ points: [point] }) =>
-      JSON.stringify([point!.service, point!.stream, point!.consumer]),
-    );
-    const firsts = Array.from(bySource.values(), ([goal]) => ({
-      points: goal!.points.slice(0, 1),
-    }));
+    const mayHelp = options.redelivery !== 'ackWait' || trigger === 'reply';
+    if ('cause' in goals || !mayHelp || options.recoverWithin !== undefined) return goals;
+    const firsts = goals.flatMap((goal) => {
+      const point = goal.points[0]!;
+      const { hasSiblings, steps } = baseline.services.find(({ name }) => name === point.service)!;
+      const isHttp = (step: Step): boolean =>
+        step.kind === trigger && step.subscription === HTTP && isAt(point, step, false);
+      return hasSiblings || steps.some(isHttp) ? [] : { ...goal, points: [point] };
+    });
     return [...goals, ...goalsWith({ dueAtStart: true }, firsts)];
   };
 }

@@ -2,13 +2,16 @@
 import { parsePositiveDuration } from '../../../base/units.js';
 import type { Circumstances } from './circumstances.js';
 import { redeliverEarly } from './early-redelivery.js';
-import type { ArmOptions, FaultPoint } from './fault-point.js';
+import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { isOutage } from './faults.js';
 import type { FaultTarget } from './injection.js';
 import type { Recovery } from './recovery.js';
 
 /** For this time after a fault, a service with `AckAll` can take later work first. */
 const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
+
+/** These lead a handler to its two ends with an error: a call has failed, or its retry finds the work done. */
+const LEAVE_TIMERS: readonly ServiceFault[] = ['dependencyOutage', 'loseDependencyResponse'];
 
 /** @internal */
 export interface Helped {
@@ -55,7 +58,7 @@ export class Help {
     this.#hasBegun = true;
     void redeliverEarly(target, {
       slowestHandlerMs,
-      awaitsReports: redelivery !== 'early' && point.fault === 'dependencyOutage',
+      awaitsReports: redelivery !== 'early' && LEAVE_TIMERS.includes(point.fault),
       letsNewerPass: point.dueAtStart !== true,
       isOnItsOwn: (stream, isCumulative) => this.#isOnItsOwn(stream, isCumulative),
       onWait: redelivery === 'early' ? null : (reason) => void (circumstances.remark = reason),

@@ -5,6 +5,7 @@ import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
 import type { Point, PointFinder } from './goal.js';
+import { pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
 import { sitesIn } from './sites.js';
 import { workPoint } from './work-points.js';
@@ -33,13 +34,16 @@ export function alsoWhenIdle(find: PointFinder, choose: Choice): PointFinder {
   };
 }
 
-/** A handler may open something at its first message, which a shutdown then has to close. */
+/** Each path of a handler may open something at its first message, which a shutdown then has to close. */
 export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   const numberOf = numbersOf(baseline.services, baseline.sends);
-  const sites = sitesIn(inputsIn(service.steps), baseline.streams);
-  const number = maxOf(sites.map(({ steps }) => numberOf(steps[0]!) ?? 0));
-  const isLater = number > early.nth && number < baseline.sentByTest;
-  return [early, ...(isLater ? [idleBefore(number + 1, service, baseline)] : [])];
+  const paths = sitesIn(inputsIn(service.steps), baseline.streams).flatMap((site) =>
+    pathsOf(site, service.steps),
+  );
+  const firsts = paths.map(({ steps }) => numberOf(steps[0]!) ?? 0);
+  // The test's last message has to follow.
+  const number = maxOf(firsts.filter((each) => each < baseline.sentByTest));
+  return [early, ...(number > early.nth ? [idleBefore(number + 1, service, baseline)] : [])];
 };
 
 /**

@@ -304,6 +304,16 @@ onServers('the faults of the search', () => {
         expect([first?.attempt, nats.armed!.proof.notTested]).toEqual([2, []]);
       }, searches.onOneServer()));
 
+    it('a request that is due at a start comes as soon as the service has subscribed', async () => {
+      const test: SearchedTest = ({ nats }) => {
+        nats.arm({ fault: 'killBeforeReply', nth: 2, dueAtStart: true });
+        return testOf({ mistake: 'takes requests before it has its books', sends: 'requests' })({
+          nats,
+        });
+      };
+      await expect(withNats(test, searches.onOneServer())).rejects.toThrow(LOST);
+    });
+
     const whileDown = (given: Omit<Case, 'says'>): Promise<Proof> => {
       let proof: Proof;
       const test: SearchedTest = async ({ nats }) => {

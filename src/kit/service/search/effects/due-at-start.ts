@@ -1,12 +1,12 @@
-/** Keeps a killed service down until its message is due again, so that it comes with its first pull. */
+/** Keeps a killed service down until its message is due again, so that it comes as soon as the service can get it. */
 import { poll } from '../../../../io/waits.js';
 import type { Injection, Proof } from '../injection.js';
 import { endedWithoutTheFrame, endProcess, type Ending } from './process.js';
 
-const FOR_THE_REQUEST = { withinMs: 3_000, everyMs: 20 };
+const FOR_THE_REPETITION = { withinMs: 3_000, everyMs: 20 };
 
 interface Outage extends Ending {
-  /** Whether lockstep had asked for the redelivery by the start; null: it was not to. */
+  /** Whether the message was due again by the start; null: it was not to be. */
   readonly wasDue: boolean | null;
 }
 
@@ -14,19 +14,28 @@ interface Outage extends Ending {
 export async function killUntilDue(on: Injection): Promise<Outage> {
   const { point, parts, step } = on;
   if (point.dueAtStart !== true) return { ...(await endProcess('SIGKILL', on)), wasDue: null };
-  const { hastened } = parts.traffic.stream(step!.stream!).consumer(step!.consumer!);
+  const { traffic, signal } = parts;
+  const { stream, consumer, seq } = step!;
+  const before = traffic.withoutResponders;
+  // A request that finds nobody is repeated without a pause.
+  const isDue = (): boolean =>
+    stream === undefined
+      ? traffic.withoutResponders > before
+      : traffic.stream(stream).consumer(consumer!).hastened.has(seq!);
   let wasDue = false;
   const ending = await endProcess('SIGKILL', on, async () => {
-    on.helpNow();
-    await poll(FOR_THE_REQUEST, () => hastened.has(step!.seq!) || parts.signal.aborted);
-    wasDue = hastened.has(step!.seq!);
+    if (stream !== undefined) on.helpNow();
+    await poll(FOR_THE_REPETITION, () => isDue() || signal.aborted);
+    wasDue = isDue();
   });
   return { ...ending, wasDue };
 }
 
 /** @internal */
-export function endedBeforeTheAck(outage: Outage, on: Injection): Proof {
+export function endedWhileDue(outage: Outage, on: Injection): Proof {
   const proof = endedWithoutTheFrame(outage, on);
-  const situation = `a redelivery from ${on.step!.stream!} that is due when ${on.service.group} starts`;
+  const { stream } = on.step!;
+  const message = stream === undefined ? 'a repeated request' : `a redelivery from ${stream}`;
+  const situation = `${message} that is due when ${on.service.group} starts`;
   return outage.wasDue === false ? { ...proof, notTested: [...proof.notTested, situation] } : proof;
 }

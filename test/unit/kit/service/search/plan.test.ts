@@ -689,6 +689,15 @@ it('a publish is followed by the last message of the kind that is at work', () =
   expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual([5, 10]);
 });
 
+it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {
+  const handled = work(Array<number>(10).fill(20), 'serial', () => 0);
+  const baseline = baselineOf(handled.with(6, { ...handled[6]!, end: 'term' }));
+  const { trials } = planSearch(baseline, optionsOf('killBeforeTerm'));
+  expect(trials.map(({ point }) => point.dueAtStart)).toEqual([undefined, true]);
+  const idle = pointsOf(baseline, 'sigterm').findLast(({ at }) => at === 'idle');
+  expect(idle).toMatchObject({ nth: 7, hold: 8 });
+});
+
 it('an idle service gets SIGTERM early and after each kind, with and without messages', () => {
   const points = pointsOf(baselineOf(work([20, 20], 'serial')), 'sigterm');
   const idle = points.filter(({ at }) => at === 'idle');
@@ -786,7 +795,7 @@ describe('the result', () => {
       ...proved(''),
       later: stepsOf(slow.slice(subject === 'in.created' ? 4 : 9)),
     }));
-    expect(last).toContain('new messages of in.created after 1 fault;');
+    expect(last).toContain('new messages of in.created after 2 faults;');
   });
 
   it('does not take a later message for one of a pattern that matches it too', () => {
