@@ -7,6 +7,7 @@ import { failureOf, hasNoResponders } from '../../nats/jetstream/requests.js';
 import { seenInError, type Look, type Within } from '../../testbed/until.js';
 import { byName, bytesOf, checkSubject } from './messages.js';
 import { unlessDebugging } from './patience.js';
+import { labelOf } from './proxy/client-observer.js';
 import type { TestParts } from './test-parts.js';
 
 /** The options of a request to a service. */
@@ -46,18 +47,21 @@ export async function sendRequest(
     ...(headers && { headers: headersOf(Object.entries(headers)) }),
   };
   const payload = bytesOf(body);
+  const label = labelOf({ subject, payload });
   const look = (): Promise<Look<Reply | null>> =>
     client.ask(async ({ connection }) => {
       try {
         const reply = await connection.request(subject, payload, attempt);
         traffic.replies++;
+        traffic.withoutResponders.delete(label);
         const pairs = [...(reply.headers ?? [])].map(([name, all]) => [name, all.at(-1)!] as const);
         const json = (): unknown => reply.json();
         return { value: { body: reply.data, text: reply.string(), headers: byName(pairs), json } };
       } catch (error) {
         const failure = failureOf(subject, error);
         const seen = seenInError(failure);
-        if (hasNoResponders(failure)) traffic.withoutResponders++;
+        if (hasNoResponders(failure)) traffic.withoutResponders.add(label);
+        else traffic.withoutResponders.delete(label);
         return retry || hasNoResponders(failure) ? seen : { value: null };
       }
     });

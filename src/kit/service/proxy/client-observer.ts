@@ -407,7 +407,7 @@ function stepOf(
   return { kind, subject, label: `seq ${delivery.seq} of ${delivery.stream}`, ...delivery };
 }
 
-function labelOf({ subject, payload }: MessageFrame): string {
+export function labelOf({ subject, payload }: { subject: string; payload: Uint8Array }): string {
   return `message ${digestOf(payload)} on ${subject}`;
 }
 

@@ -106,8 +106,8 @@ export class Traffic {
   readonly answeredStreams = new Set<string>();
   /** The replies that the test got. */
   replies = 0;
-  /** The attempts at its requests that found nobody. */
-  withoutResponders = 0;
+  /** The labels of its open requests whose latest attempt found nobody. */
+  readonly withoutResponders = new Set<string>();
   /** Sees each step before it passes, and returns whether it does. */
   intercept: (step: Step) => boolean = () => true;
   /** Sees each step afterwards, also beyond the limit of `steps`. */

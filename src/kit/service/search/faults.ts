@@ -153,7 +153,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killAfterPublish: killAfter('publish', 'message', 2, 'It publishes again without a message id.'),
   killBeforeReply: killBeforeEnd(
     'reply',
-    'The service is killed, and its reply is lost. In one more trial (`due at its start`), `nats.request()` repeats the request as soon as the service has subscribed. That needs a single instance, and no `recoverWithin`.',
+    'The service is killed, and its reply is lost. In one more trial (`due at its start`), `nats.request()` repeats the request as soon as the service has subscribed. That needs a single instance, a kind that only `nats.request()` sends, and no `recoverWithin`.',
     'A repeated request takes effect twice.',
   ),
   killAfterReply: killAfter('reply', 'reply', 3, 'It replies before it writes.'),

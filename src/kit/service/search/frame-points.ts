@@ -5,6 +5,7 @@ import type { Baseline } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
 import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
+import { numbersOf } from './sends.js';
 import { isAt, sitesIn } from './sites.js';
 
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
@@ -66,7 +67,7 @@ export function atFrames(
 
 /**
  * A service may take messages before it has loaded the state for their kind. Another instance would
- * get them first. An HTTP request is repeated at once in any trial.
+ * get them first. An HTTP request is repeated at once in any trial, and other clients than the test's may not wait.
  */
 export function alsoDueAtStart(trigger: FaultTrigger, find: PointFinder): PointFinder {
   return (setting) => {
@@ -74,12 +75,16 @@ export function alsoDueAtStart(trigger: FaultTrigger, find: PointFinder): PointF
     const { baseline, options } = setting;
     const mayHelp = options.redelivery !== 'ackWait' || trigger === 'reply';
     if ('cause' in goals || !mayHelp || options.recoverWithin !== undefined) return goals;
+    const numberOf = numbersOf(baseline.services, baseline.sends);
     const firsts = goals.flatMap((goal) => {
       const point = goal.points[0]!;
       const { hasSiblings, steps } = baseline.services.find(({ name }) => name === point.service)!;
-      const isHttp = (step: Step): boolean =>
-        step.kind === trigger && step.subscription === HTTP && isAt(point, step, false);
-      return hasSiblings || steps.some(isHttp) ? [] : { ...goal, points: [point] };
+      const isOutOfReach = (step: Step): boolean =>
+        step.kind === 'reply' &&
+        isAt(point, step, false) &&
+        (step.subscription === HTTP || numberOf(step) === undefined);
+      const isLeftOut = hasSiblings || (trigger === 'reply' && steps.some(isOutOfReach));
+      return isLeftOut ? [] : { ...goal, points: [point] };
     });
     return [...goals, ...goalsWith({ dueAtStart: true }, firsts)];
   };

@@ -43,10 +43,7 @@ export class Help {
   /** With `AckAll`, help begins with the fault. The ack of a held message would cover the lost one. */
   get needsRedeliveryFirst(): boolean {
     return (
-      this.#helped.point.fault === 'killBeforeAck' &&
-      this.#hasBegun &&
-      !this.#isEarly &&
-      this.limitMs === 0
+      needsRedelivery(this.#helped.point) && this.#hasBegun && !this.#isEarly && this.limitMs === 0
     );
   }
 
@@ -79,12 +76,16 @@ export class Help {
     return isDue && Date.now() <= endedMs + this.limitMs;
   }
 
-  /** Without help, the ack of a later message covers those that a fault has left. `killBeforeAck` needs the redelivery. */
+  /** Without help, the ack of a later message covers those that a fault has left. */
   get #letsLaterWorkPass(): boolean {
     const { point, recovery, slowestHandlerMs } = this.#helped;
     const { fault } = point;
     const withinMs = OVERTAKEN_WITHIN_MS[isOutage(fault) ? 'outage' : 'other'];
     const untilMs = recovery.endedMs + withinMs + (slowestHandlerMs ?? 0);
-    return fault !== 'killBeforeAck' && recovery.workedMs === null && Date.now() < untilMs;
+    return !needsRedelivery(point) && recovery.workedMs === null && Date.now() < untilMs;
   }
+}
+
+function needsRedelivery({ fault, dueAtStart }: FaultPoint): boolean {
+  return fault === 'killBeforeAck' || (fault === 'killBeforeTerm' && dueAtStart === true);
 }

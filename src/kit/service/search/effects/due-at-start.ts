@@ -15,12 +15,12 @@ export async function killUntilDue(on: Injection): Promise<Outage> {
   const { point, parts, step } = on;
   if (point.dueAtStart !== true) return { ...(await endProcess('SIGKILL', on)), wasDue: null };
   const { traffic, signal } = parts;
-  const { stream, consumer, seq } = step!;
-  const before = traffic.withoutResponders;
+  const { stream, consumer, seq, label } = step!;
+  traffic.withoutResponders.delete(label);
   // A request that finds nobody is repeated without a pause.
   const isDue = (): boolean =>
     stream === undefined
-      ? traffic.withoutResponders > before
+      ? traffic.withoutResponders.has(label)
       : traffic.stream(stream).consumer(consumer!).hastened.has(seq!);
   let wasDue = false;
   const ending = await endProcess('SIGKILL', on, async () => {

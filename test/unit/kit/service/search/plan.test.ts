@@ -690,8 +690,11 @@ it('a publish is followed by the last message of the kind that is at work', () =
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {
-  const handled = work(Array<number>(10).fill(20), 'serial', () => 0);
-  const baseline = baselineOf(handled.with(6, { ...handled[6]!, end: 'term' }));
+  const baseline = baselineOf(
+    work([20, 20], 'serial', () => 0).map((each, at) =>
+      at === 6 ? { ...each, end: 'term' } : each,
+    ),
+  );
   const { trials } = planSearch(baseline, optionsOf('killBeforeTerm'));
   expect(trials.map(({ point }) => point.dueAtStart)).toEqual([undefined, true]);
   const idle = pointsOf(baseline, 'sigterm').findLast(({ at }) => at === 'idle');
