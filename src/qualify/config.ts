@@ -154,10 +154,15 @@ export function hasSources(config: Json): boolean {
   return listOf(config['sources']).length > 0;
 }
 
-/** A subject of a pattern. Its wildcards get different tokens, so a transform cannot swap them unseen: `a`, `a2`. */
-export function filled(pattern: string, token: string): string {
+/**
+ * The subject that has this token in place of each wildcard of a pattern.
+ *
+ * @param isNumbered  the tokens differ, so a transform cannot swap them unseen: `a`, `a-2`
+ */
+export function filled(pattern: string, token: string, isNumbered = false): string {
   let nth = 0;
-  return pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, () => (++nth === 1 ? token : token + nth));
+  const next = (): string => (++nth > 1 && isNumbered ? `${token}-${nth}` : token);
+  return pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, next);
 }
 
 /** A stream without subjects takes those of its name. */
@@ -237,13 +242,14 @@ function wantedOf(key: string, sent: Json, answer: Json): unknown {
   if (key === 'max_consumers') return Math.max(0, numberOf(inner)) || -1;
   if (key === 'subjects' && originsOf(sent).length === 0) return patternsOf(sent as StreamConfig);
   if (FIXED.includes(key) || key === 'consumer_limits') return inner;
+  // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.
+  if (key === 'republish' && isObject(inner) && ['', '>'].includes(textOf(inner['dest'])))
+    return answer[key];
   if (settingOf(inner) === undefined && !isImplied(sent, key)) {
     if (OPTIONAL.includes(key) || SWITCHES.includes(key)) return undefined;
     if (key in DEFAULTS) return DEFAULTS[key];
   }
   if (!isObject(inner)) return isBinding(sent, key) ? inner : answer[key];
-  // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.
-  if (key === 'republish' && inner['dest'] === '>') return answer[key];
   const binding = withoutKeys(inner, (each) => !isBinding(inner, each));
   return key === 'metadata' ? inner : { ...objectOf(answer[key]), ...binding };
 }
@@ -337,6 +343,11 @@ export function ignoredKey(sent: Json, answer: Json): string | undefined {
   return Object.keys(sent).flatMap((key) => {
     const inner = sent[key];
     if (!known.includes(key)) return isSet(inner) ? key : [];
+    if (key === 'sources') {
+      const taken = listOf(answer[key]);
+      const keys = listOf(inner).map((source, at) => ignoredKey(source, taken[at] ?? source));
+      return keys.flatMap((each, at) => (each === undefined ? [] : `${key}[${at}].${each}`));
+    }
     const nested =
       isObject(inner) && key !== 'metadata' ? ignoredKey(inner, objectOf(answer[key])) : undefined;
     return nested === undefined ? [] : `${key}.${nested}`;

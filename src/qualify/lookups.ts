@@ -73,12 +73,18 @@ export class Lookups {
     ];
     for (const subject of groups.flatMap((all) => spread(all, SUBJECTS_MAX))) {
       const [seq = 0, last] = [lasts.get(subject), await this.#last(subject)];
+      // A marker expires by itself, but what it has replaced does not come back.
+      const isMarked = markers.has(seq);
+      const isEarlier =
+        last !== null &&
+        last.seq < seq &&
+        this.#isOf(subject, last) &&
+        (!isMarked || held.has(last.seq) || markers.has(last.seq));
       const kind =
-        last === null || (last.seq < seq && this.#isOf(subject, last))
+        last === null || isEarlier
           ? await this.#missing(seq)
           : await this.#judge(subject, last, held, end);
-      // A marker expires by itself.
-      if (kind === null || (kind === 'gone' && markers.has(seq))) continue;
+      if (kind === null || (kind === 'gone' && isMarked)) continue;
       this.#misses.push({ subject, seq: Math.max(seq, last?.seq ?? 0), kind });
     }
   }

@@ -229,7 +229,7 @@ export class Publisher {
     const nth = this.#published++;
     const subject = this.#prng.pick('subject', subjects);
     if (wildcards.length === 0 || !(wantsUnique || nth % UNIQUE_EVERY === 0)) return subject;
-    return filled(this.#prng.pick('wildcard', wildcards), `once${nth}`);
+    return filled(this.#prng.pick('wildcard', wildcards), `once${nth}`, true);
   }
 
   /** Publishes a small message for a workload. */

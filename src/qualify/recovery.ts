@@ -60,7 +60,7 @@ export class Recovery {
     const obstacles = this.#stream.consumers.map((consumer) =>
       this.#watch.until(
         () => consumer.inspect(held),
-        () => consumer.confirmed,
+        () => consumer.progress,
       ),
     );
     return (await Promise.all(obstacles)).filter((each) => each !== null);
@@ -233,7 +233,7 @@ export class Recovery {
         found = [...proved.filter(isGone), ...found];
         return found.find(({ isFinal }) => isFinal !== true) ?? null;
       };
-      const first = await this.#watch.until(attempt, () => client.confirmed);
+      const first = await this.#watch.until(attempt, () => client.progress ?? client.confirmed);
       const at = found.findIndex(({ isFinal }) => isFinal !== true);
       return this.#foundBy(client, first === null ? found : found.with(at, first));
     });

@@ -32,7 +32,7 @@ export interface ConsumerPlan {
 
 export const CONSUMERS_MAX = 10;
 /** A delivery that a fault has lost is repeated after this time at the latest. */
-const WAIT_NS_MAX = 2e9;
+export const WAIT_NS_MAX = 2e9;
 /** Older servers take a backoff only together with a limit. */
 export const DELIVERIES_UNREACHED = 1_000_000;
 /** No run lets a consumer idle for this long. */

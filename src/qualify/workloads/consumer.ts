@@ -18,7 +18,12 @@ import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, type Published } from '../ledger.js';
 import { countedParts, type Obstacle } from '../symptoms.js';
-import { DELIVERIES_UNREACHED, selects, type ConsumerPlan } from './consumer-config.js';
+import {
+  DELIVERIES_UNREACHED,
+  selects,
+  WAIT_NS_MAX,
+  type ConsumerPlan,
+} from './consumer-config.js';
 import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer-changes.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { Passes } from './passes.js';
@@ -62,6 +67,8 @@ export class TestedConsumer implements Client, Changeable {
   readonly #refused = new Set<Published>();
   /** The mistakes that its worker has yet to make since the faults, or since the latest update. */
   #dueMistakes = [...MISTAKES];
+  /** When the latest message that its worker has ignored is due again. */
+  #ignoredUntilMs = 0;
   /** The changes that its replicas may have, the confirmed ones first. */
   #changes: readonly Json[] = [{}];
   /** An update without an answer may still happen, so only the same one follows it. */
@@ -94,6 +101,11 @@ export class TestedConsumer implements Client, Changeable {
 
   get confirmed(): number {
     return this.#deliveries.confirmed;
+  }
+
+  /** An ack wait that its worker has caused is no stall. */
+  get progress(): number {
+    return this.confirmed + Math.min(Date.now(), this.#ignoredUntilMs);
   }
 
   get delivered(): number {
@@ -163,7 +175,8 @@ export class TestedConsumer implements Client, Changeable {
       void this.redeliveries[cause].push({ seq: delivery.seq, atMs: Date.now(), hasFailed });
     if (!isFirst) note(this.#refused.delete(message) ? 'a nak' : 'the ack wait', false);
     if (mistake !== undefined && this.#left(message) > 0) note(mistake, true);
-    if (mistake === 'the ack wait') return;
+    if (mistake === 'the ack wait')
+      return void (this.#ignoredUntilMs = Date.now() + WAIT_NS_MAX / 1e6);
     if (mistake === 'a nak') {
       this.#refused.add(message);
       return delivery.nak();

@@ -57,6 +57,8 @@ export interface Changeable {
 export interface Client {
   /** How many of its operations the servers have confirmed. A pass needs one. */
   readonly confirmed: number;
+  /** It rises while its audit is worth waiting for. Default: `confirmed`. */
+  readonly progress?: number;
   /** Its load during the faults. Afterwards one more step has to succeed, and later a series. */
   readonly load?: {
     readonly everyMs: number;

@@ -90,11 +90,12 @@ it.each([
 });
 
 it.each([
-  ['that it holds', stored(2, 0), ['misreported']],
-  ['that has expired', null, []],
-])('a read by subject denies a delete marker %s', async (_, marker, symptoms) => {
+  ['that it holds', null, stored(2, 0), ['misreported']],
+  ['that has expired', null, null, []],
+  ['and gives what that has replaced', stored(1), null, ['misreported']],
+])('a read by subject denies a delete marker %s', async (_, last, marker, symptoms) => {
   const admin = {
-    lastMessage: () => Promise.resolve(null),
+    lastMessage: () => Promise.resolve(last),
     messageAt: () => Promise.resolve(marker),
   };
   const lookups = new Lookups(admin, stream);

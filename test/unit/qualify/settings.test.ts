@@ -1,7 +1,7 @@
 /** A server's answer is no proof of the settings that it should have taken. */
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
-import { changedKeys, filled } from '../../../src/qualify/config.js';
+import { changedKeys, filled, ignoredKey } from '../../../src/qualify/config.js';
 import { Revisions } from '../../../src/qualify/revisions.js';
 import {
   changedSettings,
@@ -12,6 +12,7 @@ const source = (filter: string): Json => ({ sources: [{ name: 'O', filter_subjec
 
 it.each<[Json, Json, string[]]>([
   [{}, { subjects: ['S'], storage: 'file', max_consumers: -1, sealed: false }, []],
+  [{ subjects: ['s'], republish: {} }, { republish: { src: '>', dest: '>' } }, []],
   [{}, { subjects: ['S', 'T'] }, ['subjects']],
   [{ subjects: ['a', 'b'] }, { subjects: ['a'] }, ['subjects']],
   [source('o.>'), source('o.*'), ['sources']],
@@ -46,6 +47,11 @@ it.each<[Json, Json, Json, string[]]>([
   expect(changedSettings(reported, wantedSettings(sent, answer), sent)).toEqual(keys);
 });
 
-it('each wildcard of a subject gets a token of its own', () => {
-  expect(filled('s.*.x*.>', 'a')).toBe('s.a.x*.a2');
+it('each wildcard of a new subject gets a token of its own', () => {
+  expect(filled('s.*.x*.>', 'a', true)).toBe('s.a.x*.a-2');
+});
+
+it('a key of a source that the server drops is one that it does not know', () => {
+  expect(ignoredKey(source('a'), { sources: [{ name: 'O' }] })).toBe('sources[0].filter_subject');
+  expect(ignoredKey(source('a'), source('b'))).toBeUndefined();
 });
