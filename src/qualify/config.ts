@@ -52,10 +52,19 @@ const OPTIONAL = [
   'subjects',
 ];
 /** Servers report these also while they are off. */
-const SWITCHES = ['allow_rollup_hdrs', 'deny_delete', 'deny_purge', 'sealed'];
+const SWITCHES = ['allow_direct', 'allow_rollup_hdrs', 'deny_delete', 'deny_purge', 'sealed'];
 const DEFAULTS: Json = { storage: 'file', retention: 'limits' };
-/** Servers set these as delete markers and schedules need them. */
-const SET_FOR_ROLLUPS = ['allow_msg_ttl', 'allow_rollup_hdrs', 'deny_purge'];
+/** The values that servers set for a feature. */
+const NEEDED_BY: Readonly<Record<string, Json>> = {
+  subject_delete_marker_ttl: { allow_msg_ttl: true, allow_rollup_hdrs: true, deny_purge: false },
+  allow_msg_schedules: { allow_rollup_hdrs: true, deny_purge: false },
+};
+/** The keys that servers fill in, each with the others from which they do. */
+const DERIVED_FROM: Readonly<Record<string, readonly string[]>> = {
+  duplicate_window: ['max_age'],
+  mirror_direct: [],
+  republish: [],
+};
 /** After a change of these, earlier messages could not be recognised. */
 const FIXED = ['name', 'subjects', 'subject_transform', 'mirror', 'sources'];
 const SAVE = 'save the output of nats stream info NAME --json';
@@ -231,7 +240,7 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
   // Its group decides the number of its replicas.
   const others = Object.keys({ ...answer, ...reported })
     .filter((key) => !(key in wanted) && key !== 'num_replicas' && isComparable(key))
-    .filter((key) => differs(reported[key], wantedOf(key, sent, answer)));
+    .filter((key) => differs(key, reported[key], wantedOf(key, sent, answer)));
   return [...limits, ...others];
 }
 
@@ -241,7 +250,7 @@ function wantedOf(key: string, sent: Json, answer: Json): unknown {
   // Servers have no default for these keys, so a cleared one has to stay cleared.
   if (key === 'max_consumers') return Math.max(0, numberOf(inner)) || -1;
   if (key === 'subjects' && originsOf(sent).length === 0) return patternsOf(sent as StreamConfig);
-  if (FIXED.includes(key) || key === 'consumer_limits') return inner;
+  if ([...FIXED, 'consumer_limits', 'metadata'].includes(key)) return inner;
   // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.
   if (key === 'republish' && isObject(inner) && ['', '>'].includes(textOf(inner['dest'])))
     return answer[key];
@@ -251,7 +260,7 @@ function wantedOf(key: string, sent: Json, answer: Json): unknown {
   }
   if (!isObject(inner)) return isBinding(sent, key) ? inner : answer[key];
   const binding = withoutKeys(inner, (each) => !isBinding(inner, each));
-  return key === 'metadata' ? inner : { ...objectOf(answer[key]), ...binding };
+  return { ...objectOf(answer[key]), ...binding };
 }
 
 /** Whether a server has to take a value as it was sent. Upstream: stream.go, checkStreamCfg. */
@@ -262,29 +271,39 @@ function isBinding(sent: Json, key: string): boolean {
   return isPlain && key !== 'mirror_direct' && !isImplied(sent, key);
 }
 
+/** Whether a server may replace the value that was sent. Some of 2.9 allow direct gets in a bucket. */
 function isImplied(sent: Json, key: string): boolean {
-  const needsRollups =
-    isSet(sent['subject_delete_marker_ttl']) || isSet(sent['allow_msg_schedules']);
-  return needsRollups && SET_FOR_ROLLUPS.includes(key);
+  if (key === 'allow_direct') return !(key in sent) && isSet(sent['max_msgs_per_subject']);
+  return Object.entries(NEEDED_BY).some(
+    ([feature, needed]) =>
+      isSet(sent[feature]) && key in needed && needed[key] !== isSet(sent[key]),
+  );
 }
 
-/** The answer to an update, with the default window of the one before it, unless the update changes that default. */
-export function withWindowOf(before: Json, sent: Json, answer: Json): Json {
-  const isDefault = !isSet(sent['duplicate_window']) && originsOf(sent).length === 0;
-  const isSame = isDefault && numberOf(before['max_age']) === numberOf(sent['max_age']);
-  return isSame ? { ...answer, duplicate_window: before['duplicate_window'] } : answer;
+/** The values that the servers have filled in, and that an update gives them no reason to change. */
+export function keptValues(before: { config: Json; answer: Json }, sent: Json): Json {
+  const isSame = (key: string): boolean => isDeepStrictEqual(before.config[key], sent[key]);
+  const keys = Object.keys(DERIVED_FROM)
+    .filter((key) => key in before.answer && [key, ...DERIVED_FROM[key]!].every(isSame))
+    // Versions differ in the window of a copy.
+    .filter((key) => key !== 'duplicate_window' || originsOf(sent).length === 0);
+  return Object.fromEntries(keys.map((key) => [key, before.answer[key]]));
 }
 
 /** Whether two values of a key differ in more than defaults and the servers' own metadata. */
-export function differs(one: unknown, other: unknown): boolean {
-  return !isDeepStrictEqual(settingOf(one), settingOf(other));
+export function differs(key: string, one: unknown, other: unknown): boolean {
+  const valueOf = (value: unknown): unknown => {
+    if (key === 'metadata') return withoutKeys(objectOf(value), isServerMetadata);
+    return key === 'description' ? textOf(value) : settingOf(value);
+  };
+  return !isDeepStrictEqual(valueOf(one), valueOf(other));
 }
 
-/** A value without its defaults and the servers' own metadata. Undefined: nothing is left. */
+/** A value without its defaults. Undefined: nothing is left. */
 function settingOf(value: unknown): unknown {
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(settingOf);
   if (!isObject(value)) return isSet(value) ? value : undefined;
-  const entries = Object.entries(withoutKeys(value, isServerMetadata))
+  const entries = Object.entries(value)
     .map(([key, inner]) => [key, settingOf(inner)] as const)
     .filter(([, inner]) => inner !== undefined);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
@@ -342,7 +361,7 @@ export function ignoredKey(sent: Json, answer: Json): string | undefined {
   const known = Object.keys(answer);
   return Object.keys(sent).flatMap((key) => {
     const inner = sent[key];
-    if (!known.includes(key)) return isSet(inner) ? key : [];
+    if (!known.includes(key)) return differs(key, inner, undefined) ? key : [];
     if (key === 'sources') {
       const taken = listOf(answer[key]);
       const keys = listOf(inner).map((source, at) => ignoredKey(source, taken[at] ?? source));

@@ -83,7 +83,7 @@ export function heldSince(
 }
 
 export function excessIn(
-  copies: readonly (Copy & Pick<ReportedCopy, 'markers'>)[],
+  copies: readonly (Copy & Partial<Pick<ReportedCopy, 'markers' | 'bytes'>>)[],
   rules: Rules,
 ): Obstacle[] {
   // A stream that refuses messages keeps those that it took under a higher limit.
@@ -94,7 +94,12 @@ export function excessIn(
   const admitting = refusingKeys(periods.at(-1)?.facts.config ?? {});
   const liftedMs = isLifted ? (rules.periods.at(-1)?.fromMs ?? 0) : rules.readMs;
   const recordBytes = RECORD_BYTES[rules.configs.some(isInMemory) ? 'memory' : 'file'];
-  return copies.flatMap(({ server, held, markers }) => {
+  const bounding = refusing.includes('max_bytes')
+    ? rules.periods.map(({ facts }) => facts.config)
+    : rules.configs;
+  const bytesMax =
+    bounding.length === 0 ? Infinity : maxOf(bounding.map((each) => limitOf(each, 'max_bytes')));
+  return copies.flatMap(({ server, held, markers, bytes = 0 }) => {
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
     const taken = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
@@ -132,11 +137,15 @@ export function excessIn(
       ),
       ...admitting.map((key) => [key, maxOf(admitted(key))] as const),
     ];
-    return amounts.flatMap(([key, amount]): Obstacle[] => {
+    const found = amounts.flatMap(([key, amount]): Obstacle[] => {
       if (amount <= 0) return [];
       const text = `${server} holds ${counted(amount, 'message')} beyond its ${key}`;
       return [{ symptom: 'lingering', amount, parts: [key], text }];
     });
+    // The sizes above leave out some headers, so a small excess shows only in its own count.
+    if (bytes <= bytesMax || found.some(({ parts }) => parts.includes('max_bytes'))) return found;
+    const text = `${server} reports ${counted(bytes - bytesMax, 'byte')} beyond its max_bytes`;
+    return [...found, { symptom: 'lingering', parts: ['max_bytes'], text }];
   });
 }
 

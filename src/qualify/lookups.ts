@@ -15,6 +15,7 @@ import { proven, type Obstacle } from './symptoms.js';
 
 /** Of each of these: the subjects with several messages, those with one, and those that it has emptied. */
 const SUBJECTS_MAX = 100;
+/** Of the messages that it holds, and again of those that it has removed. */
 const SEQUENCES_MAX = 20;
 
 type Admin = Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>;
@@ -35,6 +36,8 @@ export class Lookups {
   /** The sequences of held messages that a get has denied, or answered with another message. */
   readonly #denied: number[] = [];
   readonly #swapped: number[] = [];
+  /** The sequences that the reading lacked, and that a get has found. */
+  readonly #revived: number[] = [];
 
   constructor(admin: Admin, stream: Stream) {
     this.#admin = admin;
@@ -50,6 +53,14 @@ export class Lookups {
       else if (stored.seq !== seq || this.#stream.identify(foundInStore(stored)) !== message)
         this.#swapped.push(seq);
     }
+    const gaps = [...copy.held.keys(), end + 1].map((seq) => seq - 1);
+    const absent = [...new Set([...gaps, ...this.#stream.ledger.acknowledged])]
+      .filter(
+        (seq) => seq > 0 && seq <= end && !copy.held.has(seq) && copy.markers?.has(seq) !== true,
+      )
+      .sort((one, other) => one - other);
+    for (const seq of spread(absent, SEQUENCES_MAX))
+      if ((await this.#at(seq)) !== null) this.#revived.push(seq);
   }
 
   async #askBySubject(
@@ -110,6 +121,9 @@ export class Lookups {
       ...proven('misreported', 'subjects', stale, textOf('it misreads the last message')),
       ...proven('changed', 'gets', this.#swapped, (seq, amount) => {
         return `it answers ${counted(amount, 'get')} with another message, the first is for ${grouped(seq)}`;
+      }),
+      ...proven('misreported', 'gets of removed messages', this.#revived, (seq, amount) => {
+        return `a get finds ${counted(amount, 'message')} that it does not hold, the first is ${grouped(seq)}`;
       }),
       ...proven('misreported', 'gets', denied, (seq, amount) => {
         return `a get does not find ${counted(amount, 'message')} that it holds, the first is ${grouped(seq)}`;

@@ -9,7 +9,8 @@ import {
   forServer,
   isSet,
   replicasOf,
-  withWindowOf,
+  keptValues,
+  withoutKeys,
 } from './config.js';
 import type { StreamConfig } from './config.js';
 import type { Span } from './disturbances.js';
@@ -155,8 +156,12 @@ export class Revisions {
   /** Notes the servers' answer to the latest configuration. */
   confirm(answer: Json): void {
     const [before, latest] = [this.#latest[0]!, this.#all.at(-1)!];
-    const hadDefault = before.answer !== undefined && !isSet(before.config['duplicate_window']);
-    latest.answer = hadDefault ? withWindowOf(before.answer!, latest.config, answer) : answer;
+    const kept = keptValues({ answer: {}, ...before }, latest.config);
+    const followsOrigin = this.#origin !== null && this.#origin.#togglesDirect(0);
+    latest.answer = {
+      ...answer,
+      ...withoutKeys(kept, (key) => key === 'mirror_direct' && followsOrigin),
+    };
     latest.isRefused = false;
     for (const earlier of this.#all.slice(0, -1)) earlier.isReplaced = true;
   }

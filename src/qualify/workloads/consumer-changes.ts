@@ -40,7 +40,7 @@ const LIMITS = ['max_ack_pending', 'max_deliver'];
 export function wantedSettings(sent: Json, answer: Json): Json {
   const isDefault = (key: string): boolean => !OPTIONAL.includes(key) || key === 'max_batch';
   const isReplaced = (key: string, value: unknown): boolean =>
-    !isSet(value) ||
+    !differs(key, value, undefined) ||
     numberOf(value) < (LIMITS.includes(key) ? -1 : 0) ||
     (key === 'ack_wait' && isSet(sent['backoff']));
   return { ...withoutKeys(answer, (key) => !isDefault(key)), ...withoutKeys(sent, isReplaced) };
@@ -53,7 +53,8 @@ export function changedSettings(reported: Json, wanted: Json, sent: Json): strin
     key in sent ||
     (key in wanted && (key in reported || [...LIMITS, 'max_waiting'].includes(key)));
   return Object.keys({ ...wanted, ...reported }).filter(
-    (key) => key !== 'num_replicas' && isComparable(key) && differs(reported[key], wanted[key]),
+    (key) =>
+      key !== 'num_replicas' && isComparable(key) && differs(key, reported[key], wanted[key]),
   );
 }
 

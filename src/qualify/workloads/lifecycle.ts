@@ -155,7 +155,7 @@ function isIntact({ kind, sent, answer }: Asset, copy: Json): boolean {
   const own = { ...sent, description: copy['description'] };
   if (answer === undefined)
     return Object.keys(sent).every(
-      (key) => key === 'num_replicas' || !differs(copy[key], sent[key]),
+      (key) => key === 'num_replicas' || !differs(key, copy[key], sent[key]),
     );
   const wanted = { ...answer, ...own };
   const keys =

@@ -238,3 +238,22 @@ it.each([
     expect(oversized([message], periods)).toHaveLength(length);
   },
 );
+
+it.each([
+  ['old', 100, 0],
+  ['old', 101, 1],
+  ['new', 150, 0],
+  ['new', 201, 1],
+])(
+  'with discard: %s and max_bytes lowered from 200 to 100, a replica reports %i',
+  (discard, bytes, length) => {
+    const periods = [200, 100].map((limit, at) => {
+      const facts = factsOfConfig({ name: 'S', discard, max_bytes: limit });
+      return { facts, fromMs: at, untilMs: at + 1 };
+    });
+    const rules = { ...RULES, periods, configs: [periods[1]!.facts.config] };
+    expect(excessIn([{ server: 'n1', held: new Map(), upTo: 0, bytes }], rules)).toHaveLength(
+      length,
+    );
+  },
+);

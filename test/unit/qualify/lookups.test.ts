@@ -96,7 +96,7 @@ it.each([
 ])('a read by subject denies a delete marker %s', async (_, last, marker, symptoms) => {
   const admin = {
     lastMessage: () => Promise.resolve(last),
-    messageAt: () => Promise.resolve(marker),
+    messageAt: (_: string, seq: number) => Promise.resolve(seq === 2 ? marker : null),
   };
   const lookups = new Lookups(admin, stream);
   await lookups.ask({ held: new Map(), markers: new Map([[2, 'a']]) }, 2);
@@ -111,4 +111,18 @@ it('a busy subject is asked for among many that have one message', async () => {
   const admin = { lastMessage, messageAt: () => Promise.resolve(null) };
   await new Lookups(admin, { ...stream, ledger: own }).ask({ held }, 1_000);
   expect(lastMessage).toHaveBeenCalledWith('S', 'a');
+});
+
+it.each([
+  ['none', null, []],
+  ['it', stored(1), ['misreported']],
+  ['the next one', stored(2), ['misreported']],
+])('a get of a removed message gives %s', async (_, first, symptoms) => {
+  const admin = {
+    lastMessage: () => Promise.resolve(stored(2)),
+    messageAt: (_: string, seq: number) => Promise.resolve(seq === 1 ? first : stored(seq)),
+  };
+  const lookups = new Lookups(admin, stream);
+  await lookups.ask({ held: heldOf([2]) }, 2);
+  expect(lookups.obstacles(() => 0).map(({ symptom }) => symptom)).toEqual(symptoms);
 });

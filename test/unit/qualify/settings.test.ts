@@ -13,6 +13,14 @@ const source = (filter: string): Json => ({ sources: [{ name: 'O', filter_subjec
 it.each<[Json, Json, string[]]>([
   [{}, { subjects: ['S'], storage: 'file', max_consumers: -1, sealed: false }, []],
   [{ subjects: ['s'], republish: {} }, { republish: { src: '>', dest: '>' } }, []],
+  [source('o.>'), { allow_direct: true }, ['allow_direct']],
+  [{ ...source('o.>'), metadata: { space: 'default' } }, { metadata: {} }, ['metadata']],
+  [{ ...source('o.>'), allow_msg_schedules: true }, { allow_msg_ttl: true }, ['allow_msg_ttl']],
+  [
+    { ...source('o.>'), allow_msg_schedules: true, allow_rollup_hdrs: true },
+    { allow_rollup_hdrs: false },
+    ['allow_rollup_hdrs'],
+  ],
   [{}, { subjects: ['S', 'T'] }, ['subjects']],
   [{ subjects: ['a', 'b'] }, { subjects: ['a'] }, ['subjects']],
   [source('o.>'), source('o.*'), ['sources']],
@@ -38,11 +46,28 @@ it.each<[Json, string[]]>([
   expect(revisions.outdatedKeys({ config })).toEqual(keys);
 });
 
+it.each<[Json, Json, Json]>([
+  [{ mirror: { name: 'O' } }, { mirror_direct: true }, { mirror_direct: false }],
+  [
+    { subjects: ['s'], republish: { dest: 'o.>' } },
+    { republish: { src: '>', dest: 'o.>' } },
+    { republish: { src: 's', dest: 'o.>' } },
+  ],
+])('%j is confirmed with %j, and an update of the description with %j', (given, before, after) => {
+  const first = { name: 'S', ...given };
+  const revisions = new Revisions(first, null);
+  revisions.confirm({ ...first, ...before });
+  const config = { ...revisions.send({ description: 'new' }).config, ...after };
+  revisions.confirm(config);
+  expect(revisions.outdatedKeys({ config })).toEqual(Object.keys(after));
+});
+
 it.each<[Json, Json, Json, string[]]>([
   [{ max_deliver: -1 }, { max_deliver: 20 }, { max_deliver: 20 }, ['max_deliver']],
   [{ max_deliver: -5 }, { max_deliver: -1 }, { max_deliver: -1 }, []],
   [{}, { max_ack_pending: 50 }, {}, ['max_ack_pending']],
   [{}, { of_one_version: 1 }, {}, []],
+  [{ metadata: { space: '' } }, { metadata: { space: '' } }, {}, ['metadata']],
 ])('a consumer that is sent %j, confirms %j and reports %j', (sent, answer, reported, keys) => {
   expect(changedSettings(reported, wantedSettings(sent, answer), sent)).toEqual(keys);
 });
