@@ -50,7 +50,11 @@ it.each([
     createServer((near) => new Passage(near, address, caller)),
   );
   const client = connect(proxy.port, '127.0.0.1').on('error', () => undefined);
-  if (responds) await Promise.all([once(client, 'data'), client.write('hello')]);
+  if (responds)
+    await once(
+      client.on('connect', () => client.write('hello')),
+      'data',
+    );
   const total = (): number => sumOf(exchanges.all, ({ bytes }) => bytes);
   const [one, other] = ['a', 'b'].map((label) => ({ step: { label } }) as Unfinished);
   for (const message of [one!, one!, other!]) {
@@ -60,4 +64,30 @@ it.each([
     await expect.poll(total).toBe(before + 4);
   }
   expect(exchanges.all.map(({ bytes }) => bytes)).toEqual(sizes);
+});
+
+it.each([
+  [true, 'end'],
+  [false, 'error'],
+])('a lost response with endsOrderly: %s reaches the service as %s', async (endsOrderly, event) => {
+  const exchanges = new Exchanges();
+  exchanges.intercept = (exchange, part) => {
+    exchange.endsOrderly = endsOrderly;
+    return part === 'request';
+  };
+  const process = new ClientProcess(() => undefined);
+  const caller = { service: 'a', dependency: 'db', process, exchanges };
+  await using db = await Listener.open(
+    createServer((far) => far.on('error', () => undefined).on('data', () => far.write('done'))),
+  );
+  const address = { host: '127.0.0.1', port: db.port } as Address;
+  await using proxy = await Listener.open(
+    createServer((near) => new Passage(near, address, caller)),
+  );
+  const client = connect(proxy.port, '127.0.0.1');
+  client.write('work');
+  const first = new Promise((resolve) => {
+    for (const name of ['data', 'end', 'error']) client.on(name, () => resolve(name));
+  });
+  expect(await first).toBe(event);
 });

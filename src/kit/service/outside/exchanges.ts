@@ -25,6 +25,8 @@ export interface Exchange {
   label: string | null;
   /** Its place among the exchanges of that message, from 1. */
   nth: number;
+  /** The fault that withholds it closes the connection in an orderly way, and does not reset it. */
+  endsOrderly?: boolean;
   /** What a fault has withheld, and when; null: nothing. */
   lost: { readonly part: ExchangePart; readonly atMs: number } | null;
 }

@@ -128,7 +128,9 @@ export class Passage {
     const last = this.#last!;
     if (last.lost !== null) return false;
     if (this.#caller!.exchanges.pass(last, part, timestamp())) return true;
-    if (!this.#isClosing) this.#reset();
+    if (this.#isClosing) return false;
+    if (last.endsOrderly === true) this.close();
+    else this.#reset();
     return false;
   }
 }

@@ -7,7 +7,14 @@ import { ARM_OPTIONS, TRIGGERS, type ArmOptions, type FaultPoint } from './fault
 import { FAULTS, leavesMessage, SERVICE_FAULTS } from './faults.js';
 
 const NAMES = ['service', 'stream', 'consumer', 'subject', 'dependency'] as const;
-const FLAGS = ['alone', 'amidMessages', 'sameInstance', 'dueAtStart', 'staysOpen'] as const;
+const FLAGS = [
+  'alone',
+  'amidMessages',
+  'sameInstance',
+  'dueAtStart',
+  'staysOpen',
+  'orderly',
+] as const;
 
 /** Errors: usage. */
 export function checkPoint(point: FaultPoint): void {
@@ -51,6 +58,8 @@ export function checkPoint(point: FaultPoint): void {
     throw ruleError('arm', 'dueAtStart needs a kill before an ack, a term or a reply');
   if (point.staysOpen === true && fault !== 'losePublishAck')
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
+  if (point.orderly === true && fault !== 'loseDependencyResponse')
+    throw ruleError('arm', "orderly needs fault: 'loseDependencyResponse'");
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }

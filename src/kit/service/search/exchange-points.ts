@@ -6,7 +6,15 @@ import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { fits, indexesOf, shapesOf, type Shape } from './exchange-shapes.js';
-import { absent, placeIn, type Absence, type Goal, type Point, type PointFinder } from './goal.js';
+import {
+  absent,
+  goalsWith,
+  placeIn,
+  type Absence,
+  type Goal,
+  type Point,
+  type PointFinder,
+} from './goal.js';
 import { idleBefore } from './idle-points.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { deliveryKey, pathsOf } from './paths.js';
@@ -18,6 +26,7 @@ import { idlePoint } from './work-points.js';
 const EXCHANGES_MAX = 16;
 /** For each kind of message. Each costs the length of the outage. */
 const OUTAGES_MAX = 4;
+const CLOSES_MAX = 4;
 /** How much of a long test and a long handler is looked at. */
 const SAMPLE = { messages: 20, exchanges: 500 };
 
@@ -61,6 +70,23 @@ export function atExchanges(part: ExchangePart): PointFinder {
           part === 'response' ? goal.isUnanswered !== true : isKnownByRequest(goal),
         ),
     );
+}
+
+/** A client may take an orderly close for that of an idle connection, and repeat its request. */
+export function alsoOrderly(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    const answered = usesIn(setting.baseline).flatMap(({ handlers }) =>
+      handlers.flatMap((own) =>
+        ends(
+          own.filter(({ isUnanswered }) => isUnanswered !== true),
+          CLOSES_MAX,
+        ),
+      ),
+    );
+    return [...goals, ...goalsWith({ orderly: true }, answered)];
+  };
 }
 
 /** At some exchanges of each kind of message and of the other work, under load, and while the service is idle. */

@@ -108,6 +108,8 @@ export interface FaultPoint {
   readonly dueAtStart?: boolean;
   /** Of `losePublishAck`: only the response is lost, and the connection stays open. Default false. */
   readonly staysOpen?: boolean;
+  /** Of `loseDependencyResponse`: the connection is closed in an orderly way, and not reset. Default false. */
+  readonly orderly?: boolean;
 }
 
 export function isLongRefusal({ response }: FaultPoint): boolean {

@@ -14,7 +14,7 @@ import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
 import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
-import { atExchanges, forOutages } from './exchange-points.js';
+import { alsoOrderly, atExchanges, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { alsoDueAtStart, atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -227,10 +227,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'response',
     hits: 'exchange',
-    points: atExchanges('response'),
+    points: alsoOrderly(atExchanges('response')),
     effect: dependency.breakExchange,
     proof: dependency.withheld,
-    happens: 'A dependency does its work, and the connection breaks before the response arrives.',
+    happens:
+      'A dependency does its work, and the connection is reset before the response arrives. At up to four exchanges of each kind of message, a second trial (`orderly close`) closes it instead.',
     shows: 'The dependency had responded.',
     finds: 'It repeats a write whose outcome is unknown.',
   }),
@@ -248,8 +249,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: alsoAmidMessages(
-      idle.alsoWhenIdle(inHandlers(FROM_THE_START), idle.earlyAndAfterEachKind),
+    points: idle.alsoBeforeEachKind(
+      alsoAmidMessages(idle.alsoWhenIdle(inHandlers(FROM_THE_START), idle.earlyAndAfterEachKind)),
     ),
     effect: stopProcess,
     proof: stopped,

@@ -1,13 +1,13 @@
 /** The points at which a service has finished all that it has received. */
 import { maxOf, minOf } from '../../../base/collections.js';
-import { inputsIn } from '../proxy/traffic.js';
+import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
 import type { Point, PointFinder } from './goal.js';
 import { pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
-import { sitesIn } from './sites.js';
+import { isDurableIn, sitesIn } from './sites.js';
 import { workPoint } from './work-points.js';
 
 /** @param early  after the service's first few messages */
@@ -46,6 +46,25 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   return [early, ...(number > early.nth ? [idleBefore(number + 1, service, baseline)] : [])];
 };
 
+/** A service may take a message before it has loaded what its kind needs, so each kind is the first after a start. */
+export function alsoBeforeEachKind(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    const { baseline } = setting;
+    const idle = goals.flatMap(({ points }) =>
+      points.filter(({ at, amidMessages }) => at === 'idle' && amidMessages !== true),
+    );
+    const added = baseline.services.flatMap((service) => {
+      const stored = service.steps.filter(
+        (step) => step.kind === 'delivery' && isDurableIn(baseline.streams, step),
+      );
+      return idleBeforeEach(sitesIn(stored, baseline.streams), service, idle, baseline);
+    });
+    return [...goals, ...added.map((point) => ({ points: [point] }))];
+  };
+}
+
 /**
  * A consumer with a pending ack outlasts its threshold, so it expires only if its reader was idle. The
  * test's next message has to be one for a consumer, so that it is stored meanwhile.
@@ -60,6 +79,27 @@ export const forAnExpiry: Choice = (early, service, baseline, options) => {
   const isLater = next > early.nth + 1 && next < baseline.sentByTest;
   return [isLater ? idleBefore(next, service, baseline) : early];
 };
+
+/** If there are several groups of messages: a point before one of each, unless a planned point has that. */
+export function idleBeforeEach(
+  groups: readonly { readonly steps: readonly Step[] }[],
+  service: KnownService,
+  planned: readonly Point[],
+  baseline: Baseline,
+): Point[] {
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  const next = planned.flatMap(({ service: name, nth = 1, hold = nth + 1 }) =>
+    name === service.name ? hold : [],
+  );
+  return (groups.length > 1 ? groups : [])
+    .map(({ steps }) => steps.flatMap((step) => numberOf(step) ?? []))
+    .filter((numbers) => !numbers.some((number) => next.includes(number)))
+    .flatMap(
+      (numbers) => numbers.findLast((number) => number > 1 && number < baseline.sentByTest) ?? [],
+    )
+    .map((number) => idleBefore(number, service, baseline))
+    .filter(({ at }) => at === 'idle');
+}
 
 /** When it is done with the test's messages before this number, or else when it is ready. */
 export function idleBefore(

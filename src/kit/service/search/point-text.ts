@@ -42,6 +42,7 @@ export function pointText(point: FaultPoint): string {
     point.sameInstance === true && 'same instance',
     point.dueAtStart === true && 'due at its start',
     point.staysOpen === true && 'open connection',
+    point.orderly === true && 'orderly close',
   ];
   return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }

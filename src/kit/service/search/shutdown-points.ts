@@ -4,7 +4,7 @@ import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { Goal, Point, PointFinder } from './goal.js';
 import { withHold } from './holds.js';
-import { idleBefore } from './idle-points.js';
+import { idleBeforeEach } from './idle-points.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
 import { groupBy, isDurableIn, placeOf, sitesIn, siteText, sourcesIn } from './sites.js';
@@ -21,7 +21,10 @@ export function alsoAmidMessages(find: PointFinder): PointFinder {
     const planned = goals.flatMap(({ points }) => points.filter(({ at }) => at === 'idle'));
     const idle = [
       ...planned,
-      ...baseline.services.flatMap((each) => beforeOtherSources(each, planned, baseline)),
+      // A shutdown may forget one consumer or subscription, so each gets the first message of one.
+      ...baseline.services.flatMap((each) =>
+        idleBeforeEach(sourcesIn(inputsIn(each.steps), baseline.streams), each, planned, baseline),
+      ),
     ];
     const busy = baseline.services.flatMap((each) => amidSlowHandlers(each, baseline));
     return [
@@ -88,25 +91,4 @@ function amidSlowHandlers(service: KnownService, baseline: Baseline): Goal[] {
     };
     return { points: [{ ...point, amidMessages: true }], handler };
   });
-}
-
-/** A shutdown may forget one consumer or subscription, so each gets the first message of one. */
-function beforeOtherSources(
-  service: KnownService,
-  planned: readonly Point[],
-  baseline: Baseline,
-): Point[] {
-  const numberOf = numbersOf(baseline.services, baseline.sends);
-  const next = planned.flatMap(({ service: name, nth = 1, hold = nth + 1 }) =>
-    name === service.name ? hold : [],
-  );
-  const sources = sourcesIn(inputsIn(service.steps), baseline.streams);
-  return (sources.length > 1 ? sources : [])
-    .map(({ steps }) => steps.flatMap((step) => numberOf(step) ?? []))
-    .filter((numbers) => !numbers.some((number) => next.includes(number)))
-    .flatMap(
-      (numbers) => numbers.findLast((number) => number > 1 && number < baseline.sentByTest) ?? [],
-    )
-    .map((number) => idleBefore(number, service, baseline))
-    .filter(({ at }) => at === 'idle');
 }

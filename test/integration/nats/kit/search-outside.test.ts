@@ -110,10 +110,10 @@ onServers('the search outside NATS', () => {
         .slice(1)
         .map(({ point, outcome }) => `${point!.exchange ?? point!.at!} ${outcome}`);
       expect(places).toEqual(
-        [1, 2, 3, 4, 1, 2, 3, 4, 'ready', 'idle'].map((place) => `${place} passed`),
+        [1, 2, 3, 4, 1, 2, 3, 4, 1, 2, 3, 4, 'ready', 'idle'].map((place) => `${place} passed`),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 10: /.test(line))).toHaveLength(10);
+      expect(progress.filter((line) => /^\d+ of 14: /.test(line))).toHaveLength(14);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 

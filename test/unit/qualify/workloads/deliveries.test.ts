@@ -62,7 +62,13 @@ it.each([
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 3, pulledMs: null }, atMs);
   const faults = new Disturbances();
   faults.hold('partition', cutMs);
-  const excuses = { ...faults, mayForget: () => false, isUpset: () => true };
+  const excuses = {
+    overMs: 0,
+    isHeld: faults.isHeld,
+    passedUntilMs: faults.passedUntilMs,
+    mayForget: () => false,
+    isUpset: () => true,
+  };
   expect(deliveries.audit('it', excuses, EMPTY).map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 

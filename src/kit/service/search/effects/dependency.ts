@@ -32,7 +32,8 @@ export function outageMsOf({ outageFor = OUTAGE }: ArmOptions): number {
  *
  * @internal
  */
-export function breakExchange({ service, exchange, parts }: Injection): Promise<Observed> {
+export function breakExchange({ service, exchange, point, parts }: Injection): Promise<Observed> {
+  exchange!.endsOrderly = point.orderly === true;
   const injection = {
     fault: 'disconnect',
     on: service.name,
@@ -46,8 +47,8 @@ export function breakExchange({ service, exchange, parts }: Injection): Promise<
 export function withheld(_: Observed, { exchange, point }: Injection): Proof {
   const { dependency, lost } = exchange!;
   if (lost === null) return missed('noEffect', 'nothing was withheld');
-  const end =
-    point.fault === 'killBeforeDependencyResponse' ? 'the process ended' : 'the connection broke';
+  const cut = `the connection ${point.orderly === true ? 'closed' : 'broke'}`;
+  const end = point.fault === 'killBeforeDependencyResponse' ? 'the process ended' : cut;
   const seen =
     lost.part === 'request'
       ? `the request had not reached ${dependency}`

@@ -95,6 +95,7 @@ export function outlasted(partition: Partition, { service }: Injection): Proof {
       const why = 'because the attempts of its connections cannot be told apart';
       return proved(`${text}, by ${broken} connections`, [
         `${client} later than the partitions above, ${why}`,
+        `a break of only one connection of ${service.group}`,
         ...usedUp,
       ]);
     }

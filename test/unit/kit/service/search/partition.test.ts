@@ -13,7 +13,14 @@ it('12 attempts end a partition only if they are those of one connection', () =>
 it.each([
   [1, 12, []],
   [1, 8, ['a client of shop that gives up after more than 8 attempts to connect']],
-  [2, 100, [expect.stringContaining('its connections cannot be told apart')]],
+  [
+    2,
+    100,
+    [
+      expect.stringContaining('its connections cannot be told apart'),
+      expect.stringContaining('only one connection'),
+    ],
+  ],
 ])(
   'a pass names what %i connections with %i attempts leave open',
   (broken, attempts, notTested) => {

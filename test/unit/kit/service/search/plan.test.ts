@@ -701,6 +701,16 @@ it('a quick path gets a kill with its message due at the start, and is followed 
   expect(idle).toMatchObject({ nth: 7, hold: 8 });
 });
 
+it('a message of a rare kind is the first after a start', () => {
+  const messages = work([20, 20], 'serial', () => 0).map((each, at) =>
+    at === 5 ? { ...each, subject: 'in.refund' } : each,
+  );
+  const down = pointsOf(baselineOf(messages), 'sigterm').filter(
+    ({ at, amidMessages }) => at === 'idle' && amidMessages !== true,
+  );
+  expect(down.map(({ hold }) => hold)).toEqual([4, 7, 6]);
+});
+
 it('an idle service gets SIGTERM early and after each kind, with and without messages', () => {
   const points = pointsOf(baselineOf(work([20, 20], 'serial')), 'sigterm');
   const idle = points.filter(({ at }) => at === 'idle');

@@ -96,7 +96,9 @@ it('an outage in the work on a subscription does not come at a delivery', () => 
 
 it('an exchange that another instance makes is struck there, and its pin says so', async () => {
   const traffic = new Traffic();
-  const services = ['shop', 'shop-2'].map((name) => ({ name, group: 'shop' }) as Service);
+  const services = ['shop', 'shop-2'].map(
+    (name) => ({ name, group: 'shop' }) as unknown as Service,
+  );
   const parts = { traffic, signal: new AbortController().signal };
   const struck: string[] = [];
   const point = { fault: 'loseDependencyRequest', service: 'shop', at: 'ready', nth: 1 } as const;
