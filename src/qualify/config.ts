@@ -271,9 +271,8 @@ function isBinding(sent: Json, key: string): boolean {
   return isPlain && key !== 'mirror_direct' && !isImplied(sent, key);
 }
 
-/** Whether a server may replace the value that was sent. Some of 2.9 allow direct gets in a bucket. */
+/** Whether a server may replace the value that was sent. */
 function isImplied(sent: Json, key: string): boolean {
-  if (key === 'allow_direct') return !(key in sent) && isSet(sent['max_msgs_per_subject']);
   return Object.entries(NEEDED_BY).some(
     ([feature, needed]) =>
       isSet(sent[feature]) && key in needed && needed[key] !== isSet(sent[key]),
@@ -286,15 +285,18 @@ export function keptValues(before: { config: Json; answer: Json }, sent: Json): 
   const keys = Object.keys(DERIVED_FROM)
     .filter((key) => key in before.answer && [key, ...DERIVED_FROM[key]!].every(isSame))
     // Versions differ in the window of a copy.
-    .filter((key) => key !== 'duplicate_window' || originsOf(sent).length === 0);
+    .filter((key) => key !== 'duplicate_window' || originsOf(sent).length === 0)
+    // An update fills in an empty destination. Upstream: stream.go, updateWithAdvisory.
+    .filter((key) => key !== 'republish' || textOf(objectOf(sent[key])['dest']) !== '');
   return Object.fromEntries(keys.map((key) => [key, before.answer[key]]));
 }
 
 /** Whether two values of a key differ in more than defaults and the servers' own metadata. */
 export function differs(key: string, one: unknown, other: unknown): boolean {
   const valueOf = (value: unknown): unknown => {
-    if (key === 'metadata') return withoutKeys(objectOf(value), isServerMetadata);
-    return key === 'description' ? textOf(value) : settingOf(value);
+    if (key !== 'metadata') return key === 'description' ? textOf(value) : settingOf(value);
+    const own = Object.entries(withoutKeys(objectOf(value), isServerMetadata));
+    return new Map(own.map(([name, text]) => [name, textOf(text)]));
   };
   return !isDeepStrictEqual(valueOf(one), valueOf(other));
 }

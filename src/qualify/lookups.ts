@@ -84,24 +84,24 @@ export class Lookups {
     ];
     for (const subject of groups.flatMap((all) => spread(all, SUBJECTS_MAX))) {
       const [seq = 0, last] = [lasts.get(subject), await this.#last(subject)];
-      // A marker expires by itself, but what it has replaced does not come back.
-      const isMarked = markers.has(seq);
-      const isEarlier =
-        last !== null &&
-        last.seq < seq &&
-        this.#isOf(subject, last) &&
-        (!isMarked || held.has(last.seq) || markers.has(last.seq));
-      const kind =
+      const isEarlier = last !== null && last.seq < seq && this.#isOf(subject, last);
+      const isRevived = isEarlier && !held.has(last.seq) && !markers.has(last.seq);
+      const found =
         last === null || isEarlier
           ? await this.#missing(seq)
           : await this.#judge(subject, last, held, end);
-      if (kind === null || (kind === 'gone' && isMarked)) continue;
+      const kind = isRevived ? 'stale' : found;
+      // A marker expires by itself.
+      if (kind === null || (kind === 'gone' && markers.has(seq))) continue;
       this.#misses.push({ subject, seq: Math.max(seq, last?.seq ?? 0), kind });
     }
   }
 
-  /** @param removedMs  as it is known after the requests */
-  obstacles(removedMs: Checked['removedMs']): Obstacle[] {
+  /**
+   * @param removedMs  as it is known after the requests
+   * @param isLeaders  whether the reading is of the replica that has answered. Another one may remove a message sooner.
+   */
+  obstacles(removedMs: Checked['removedMs'], isLeaders = true): Obstacle[] {
     const wrong = this.#misses.filter(({ kind }) => kind === 'wrong');
     const stale = this.#misses.filter(
       ({ seq, kind }) => kind === 'stale' || (kind === 'gone' && removedMs(seq) === Infinity),
@@ -122,9 +122,14 @@ export class Lookups {
       ...proven('changed', 'gets', this.#swapped, (seq, amount) => {
         return `it answers ${counted(amount, 'get')} with another message, the first is for ${grouped(seq)}`;
       }),
-      ...proven('misreported', 'gets of removed messages', this.#revived, (seq, amount) => {
-        return `a get finds ${counted(amount, 'message')} that it does not hold, the first is ${grouped(seq)}`;
-      }),
+      ...proven(
+        'misreported',
+        'gets of removed messages',
+        isLeaders ? this.#revived : [],
+        (seq, amount) => {
+          return `a get finds ${counted(amount, 'message')} that it does not hold, the first is ${grouped(seq)}`;
+        },
+      ),
       ...proven('misreported', 'gets', denied, (seq, amount) => {
         return `a get does not find ${counted(amount, 'message')} that it holds, the first is ${grouped(seq)}`;
       }),

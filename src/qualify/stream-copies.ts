@@ -83,6 +83,9 @@ export class StreamCopies {
       await lookups.ask(asked, asked.before.last).catch((error: unknown) => {
         failures.push(`its subjects could not be read: ${toErrorData(error).message}`);
       });
+    const isLeaders = [leader, this.#options.monitor.leaderOf(this.#stream.name)].every(
+      (each) => each === asked?.server,
+    );
     const check: Check = () =>
       hasSources(this.#stream.config)
         ? this.#checkSources(copies)
@@ -97,7 +100,7 @@ export class StreamCopies {
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
       ...unevenMarkers(this.#stream, copies),
       ...(mayLag ? [] : this.#stream.places.beyond(last, this.#recovery.beganMs)),
-      ...lookups.obstacles(checked.removedMs),
+      ...lookups.obstacles(checked.removedMs, isLeaders),
     ];
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
     const flaws = [

@@ -353,8 +353,9 @@ function expiresSoon({ config, hasMarkers }: TestedStream): boolean {
   return limitOf(config, 'max_age') / 1e6 <= SHORT_AGE_MS && !hasMarkers;
 }
 
+/** A store counts a new message before it removes an old one, so one report of its bytes proves nothing. */
 function isExcess({ symptom, parts }: Obstacle): boolean {
-  return symptom === 'lingering' && !parts.includes('max_age');
+  return symptom === 'lingering' && !parts.includes('max_age') && !parts.includes('reported bytes');
 }
 
 /** A store that is being rebuilt may lack messages, but has no wrong ones. */

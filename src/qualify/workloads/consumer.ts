@@ -67,7 +67,7 @@ export class TestedConsumer implements Client, Changeable {
   readonly #refused = new Set<Published>();
   /** The mistakes that its worker has yet to make since the faults, or since the latest update. */
   #dueMistakes = [...MISTAKES];
-  /** When the latest message that its worker has ignored is due again. */
+  /** By when the messages that its worker has ignored are due again. */
   #ignoredUntilMs = 0;
   /** The changes that its replicas may have, the confirmed ones first. */
   #changes: readonly Json[] = [{}];

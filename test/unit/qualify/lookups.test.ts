@@ -125,4 +125,5 @@ it.each([
   const lookups = new Lookups(admin, stream);
   await lookups.ask({ held: heldOf([2]) }, 2);
   expect(lookups.obstacles(() => 0).map(({ symptom }) => symptom)).toEqual(symptoms);
+  expect(lookups.obstacles(() => 0, false)).toEqual([]);
 });

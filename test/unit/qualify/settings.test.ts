@@ -13,7 +13,8 @@ const source = (filter: string): Json => ({ sources: [{ name: 'O', filter_subjec
 it.each<[Json, Json, string[]]>([
   [{}, { subjects: ['S'], storage: 'file', max_consumers: -1, sealed: false }, []],
   [{ subjects: ['s'], republish: {} }, { republish: { src: '>', dest: '>' } }, []],
-  [source('o.>'), { allow_direct: true }, ['allow_direct']],
+  [{ ...source('o.>'), max_msgs_per_subject: 1 }, { allow_direct: true }, ['allow_direct']],
+  [{ ...source('o.>'), metadata: { owner: null } }, { metadata: { owner: '' } }, []],
   [{ ...source('o.>'), metadata: { space: 'default' } }, { metadata: {} }, ['metadata']],
   [{ ...source('o.>'), allow_msg_schedules: true }, { allow_msg_ttl: true }, ['allow_msg_ttl']],
   [
@@ -60,6 +61,18 @@ it.each<[Json, Json, Json]>([
   const config = { ...revisions.send({ description: 'new' }).config, ...after };
   revisions.confirm(config);
   expect(revisions.outdatedKeys({ config })).toEqual(Object.keys(after));
+});
+
+it('an update may fill in the empty destination of republish', () => {
+  const first = { name: 'S', subjects: ['s'], republish: {} };
+  const revisions = new Revisions(first, null);
+  revisions.confirm({ ...first, republish: { src: '>', dest: '' } });
+  const config = {
+    ...revisions.send({ description: 'new' }).config,
+    republish: { src: '>', dest: '>' },
+  };
+  revisions.confirm(config);
+  expect(revisions.outdatedKeys({ config })).toEqual([]);
 });
 
 it.each<[Json, Json, Json, string[]]>([

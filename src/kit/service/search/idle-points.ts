@@ -46,7 +46,7 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   return [early, ...(number > early.nth ? [idleBefore(number + 1, service, baseline)] : [])];
 };
 
-/** A service may take a message before it has loaded what its kind needs, so each kind is the first after a start. */
+/** A service may take a message before it has loaded what its kind needs, so each kind is the first after a start. Another instance would get it first. */
 export function alsoBeforeEachKind(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
@@ -55,7 +55,8 @@ export function alsoBeforeEachKind(find: PointFinder): PointFinder {
     const idle = goals.flatMap(({ points }) =>
       points.filter(({ at, amidMessages }) => at === 'idle' && amidMessages !== true),
     );
-    const added = baseline.services.flatMap((service) => {
+    const single = baseline.services.filter(({ hasSiblings }) => !hasSiblings);
+    const added = single.flatMap((service) => {
       const stored = service.steps.filter(
         (step) => step.kind === 'delivery' && isDurableIn(baseline.streams, step),
       );
