@@ -22,15 +22,18 @@ export class ClientProxies implements AsyncDisposable {
   readonly #holds = new Set<() => void>();
 
   readonly #delays: Set<Delay>;
+  readonly #serverOf: WeakMap<Connection, string>;
 
   private constructor(
     proxies: ReadonlyMap<string, RouteProxy>,
     delays: Set<Delay>,
+    serverOf: WeakMap<Connection, string>,
     observer: ClientObserver,
   ) {
     this.observer = observer;
     this.#proxies = proxies;
     this.#delays = delays;
+    this.#serverOf = serverOf;
   }
 
   /** Clients without credentials connect as `user`. If that is null, they are not admitted. */
@@ -40,17 +43,19 @@ export class ClientProxies implements AsyncDisposable {
   ): Promise<ClientProxies> {
     const delays = new Set<Delay>();
     const delayMs = (): number => [...delays].reduce((most, { ms }) => Math.max(most, ms), 0);
-    const openTap = (): Connection => {
+    const serverOf = new WeakMap<Connection, string>();
+    const openTap = (server: string): Connection => {
       const connection = new Connection(observer, user, delayMs);
+      serverOf.set(connection, server);
       observer.onOpen(connection);
       return connection;
     };
     const proxies = new Map<string, RouteProxy>();
     for (const server of bed.servers.servers) {
       const portOf = (): number | null => (server.pid === null ? null : server.port);
-      proxies.set(server.name, await RouteProxy.open(portOf, openTap));
+      proxies.set(server.name, await RouteProxy.open(portOf, () => openTap(server.name)));
     }
-    return new ClientProxies(proxies, delays, observer);
+    return new ClientProxies(proxies, delays, serverOf, observer);
   }
 
   get urls(): string[] {
@@ -91,6 +96,12 @@ export class ClientProxies implements AsyncDisposable {
     const delay = { ms };
     this.#delays.add(delay);
     return () => void this.#delays.delete(delay);
+  }
+
+  /** Announces lame-duck mode in place of that server. Returns the connections that got the notice. */
+  giveNotice(server: string): Connection[] {
+    const own = this.observer.connections.filter((each) => this.#serverOf.get(each) === server);
+    return own.filter((connection) => connection.giveNotice());
   }
 
   /** Drops the data held back for a client that was killed, so that it never arrives. */

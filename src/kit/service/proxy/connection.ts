@@ -20,6 +20,7 @@ export interface ConnectionObserver {
 }
 
 const NO_RESPONDERS = 'NATS/1.0 503\r\n\r\n';
+const NOTICE = '"ldm":true';
 
 export class Connection implements Tap {
   readonly there: Transform;
@@ -28,11 +29,12 @@ export class Connection implements Tap {
   readonly subscriptions = new Map<string, string>();
   /** The same for those that the server is to end after a number of messages. */
   readonly #ending = new Map<string, string>();
-  /** Whether its server has announced lame-duck mode. */
-  hasNotice = false;
   readonly #observer: ConnectionObserver;
   readonly #user: User | null;
   readonly #sent = new FrameReader();
+  /** The latest INFO of its server; null: none has come, or the connection uses TLS. */
+  #info: string | null = null;
+  #hasNotice = false;
   #isOpen = true;
   #isEnded = false;
 
@@ -102,6 +104,14 @@ export class Connection implements Tap {
     return true;
   }
 
+  /** Announces lame-duck mode in place of its server. False: the client cannot receive that. */
+  giveNotice(): boolean {
+    if (this.#info === null || !this.#isOpen || this.back.writableEnded) return false;
+    this.#hasNotice = true;
+    this.back.push(this.#info.replace('{', `{${NOTICE},`));
+    return true;
+  }
+
   #forward(frames: readonly Frame[], to: Transform): void {
     const passing = frames.flatMap((frame) => this.#inspect(frame) ?? []);
     if (passing.length > 0) to.push(Buffer.concat(passing));
@@ -111,6 +121,7 @@ export class Connection implements Tap {
   #inspect(frame: Frame): Buffer | null {
     if (frame.kind === 'control') return this.#inspectControl(frame);
     if (frame.kind === 'message') return this.#observer.onMessage(frame, this) ? frame.bytes : null;
+    this.#info = null;
     this.#observer.onOpaque();
     return frame.bytes;
   }
@@ -122,13 +133,15 @@ export class Connection implements Tap {
     else this.#ending.delete(sid);
   }
 
-  #inspectControl({ operation, args, bytes }: ControlFrame): Buffer {
+  #inspectControl({ operation, args, bytes }: ControlFrame): Buffer | null {
     const [first = ''] = args;
     if (operation === 'SUB') this.subscriptions.set(args.at(-1) ?? '', first);
     if (operation === 'SUB' && args.length === 3) this.#observer.onQueueGroup(first, args[1]!);
     if (operation === 'UNSUB') this.#unsubscribe(first, args.length > 1);
     if (operation === '-ERR' && /authorization/i.test(first)) this.#observer.onLoginRefused();
-    if (operation === 'INFO' && bytes.includes('"ldm":true')) this.hasNotice = true;
+    if (operation === 'INFO' && !bytes.includes(NOTICE)) this.#info = bytes.toString();
+    // A server gives its notice once.
+    if (operation === 'INFO' && bytes.includes(NOTICE) && this.#hasNotice) return null;
     if (operation !== 'CONNECT') return bytes;
     const line = bytes.toString();
     for (const secret of secretsIn(line)) this.#observer.onSecret(secret);

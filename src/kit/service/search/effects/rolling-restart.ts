@@ -4,10 +4,10 @@ import { listed } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import { isReplicated, placementOf } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
-import { MET } from '../../../../testbed/until.js';
+import { MET, seenInError } from '../../../../testbed/until.js';
 import { INPUTS } from '../../proxy/traffic.js';
 import type { Service } from '../../service.js';
-import { awaitWork } from '../await-work.js';
+import { awaitWork, lookForWork } from '../await-work.js';
 import {
   asHarness,
   missed,
@@ -25,7 +25,8 @@ const MOVE_WITHIN = '45s';
 const RECONNECT_MS = 5_000;
 /** A client that knows other servers tries them long before this many attempts on one. */
 const ATTEMPTS_MAX = 5;
-const FOR_THE_NOTICE = { withinMs: 30_000, everyMs: 10 };
+/** By default, a server keeps its clients this long after its notice. */
+const GRACE_PERIOD = { withinMs: 10_000, everyMs: 20 };
 
 interface RollingRestart extends Observed {
   /** The services that lost their server, those that took another, and those that worked there. */
@@ -63,10 +64,9 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     for (const { group } of hit) left.add(group);
     for (const name of away) single.add(name);
     const counts = movers.map(({ proxies }) => proxies.connections);
-    const stopping = asHarness(servers.stopForRestart(server));
     if (on.point.amidMessages === true && movers.length > 0 && away.length === 0)
-      metNotice ??= await sendAfterNotice(movers, stopping, on);
-    await stopping;
+      metNotice ??= await sendAfterNotice(movers, server, on);
+    await asHarness(servers.stopForRestart(server));
     const sinceMs = Date.now();
     await Promise.all(movers.map((service, at) => untilMoved(service, counts[at]!, server, on)));
     // That message or its ack may have been lost with the connection.
@@ -97,17 +97,21 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
   };
 }
 
-/** Returns whether one of them received a message before its server had stopped. */
+/**
+ * Returns whether one of them received a message after the notice. The proxy gives that ahead of the server:
+ * the server's own comes amid leader changes, which can outlast the second for which it keeps its clients.
+ */
 async function sendAfterNotice(
   services: readonly Service[],
-  stopping: Promise<void>,
-  { gate, parts }: Injection,
+  server: string,
+  on: Injection,
 ): Promise<boolean> {
-  let isOver = false;
-  void stopping.catch(() => undefined).then(() => (isOver = true));
-  const connections = services.flatMap(({ proxies }) => proxies.observer.connections);
-  const hasNotice = (): boolean => connections.some((each) => each.hasNotice && each.isOpen);
-  await poll(FOR_THE_NOTICE, () => isOver || hasNotice());
+  const { gate, parts } = on;
+  const connections = services.flatMap(({ proxies }) => proxies.giveNotice(server));
+  const hasNotice = (): boolean => connections.some(({ isOpen }) => isOpen);
+  const until = (isMet: () => boolean | Promise<boolean>): Promise<unknown> =>
+    poll(GRACE_PERIOD, async () => !hasNotice() || parts.signal.aborted || isMet());
+  await until(() => gate.waiting > 0);
   const from = parts.traffic.steps.length;
   if (!hasNotice() || gate.letOneThrough() === null) return false;
   const hasReceived = (): boolean =>
@@ -117,8 +121,11 @@ async function sendAfterNotice(
         ({ service, kind }) =>
           INPUTS.includes(kind) && services.some(({ name }) => name === service),
       );
-  await poll(FOR_THE_NOTICE, () => !hasNotice() || hasReceived());
-  return hasNotice() && hasReceived();
+  await until(hasReceived);
+  const isMet = hasNotice() && hasReceived();
+  // The stop could take its ack along, and the redelivery would make up for work that was skipped.
+  if (isMet) await until(async () => (await lookForWork(services, on).catch(seenInError)) === null);
+  return isMet;
 }
 
 /** @internal */

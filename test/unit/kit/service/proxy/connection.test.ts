@@ -44,6 +44,24 @@ describe('a client connection', () => {
     expect(await text(connection.back.end())).toBe(frames.join(''));
   });
 
+  it.each([true, false])('gets one lame-duck notice; ahead of its server: %s', async (isAhead) => {
+    const [info, notice] = ['INFO {"port":1}\r\n', 'INFO {"ldm":true,"port":1}\r\n'];
+    const connection = open();
+    connection.back.write(info);
+    if (isAhead) connection.giveNotice();
+    connection.back.write(`PING\r\n${notice}`);
+    const rest = isAhead ? `${notice}PING\r\n` : `PING\r\n${notice}`;
+    expect(await text(connection.back.end())).toBe(info + rest);
+  });
+
+  it('gets no lame-duck notice before the greeting, or inside TLS', () => {
+    const connection = open();
+    expect(connection.giveNotice()).toBe(false);
+    connection.back.write('INFO {"tls_required":true}\r\n');
+    connection.there.write(Buffer.from([0x16, 3, 1]));
+    expect(connection.giveNotice()).toBe(false);
+  });
+
   it('shares work through a queue group, unless that is idle and it has other work', () => {
     const [one, other] = ['a', 'b'].map((name) => {
       const observer = new ClientObserver(new Traffic(), name);
