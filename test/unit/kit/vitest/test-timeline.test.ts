@@ -15,6 +15,12 @@ function violations(events: readonly TimedEvent[]): unknown[] {
   );
 }
 
+/** The clocks of faults and of histories agree to a millisecond. */
+function outlastClockError(): void {
+  const untilMs = Date.now() + 2;
+  while (Date.now() < untilMs);
+}
+
 describe('vitest: the timeline of a test', () => {
   it('a wrong state is placed at the fault that its check names, whatever the error says', () => {
     const log = new FaultLog();
@@ -38,10 +44,9 @@ describe('vitest: the timeline of a test', () => {
     log.add({ fault: 'kill', on: 'n1' }, undefined, log.zeroMs - 1_000);
     await history.call('add', 'orders', 1, () => undefined);
     await history.call('add', 'orders', 2, () => Promise.reject(new Error('late')));
-    const before = Date.now() + 2;
-    while (Date.now() < before);
+    outlastClockError();
     log.add({ fault: 'kill', on: 'shop' });
-    while (Date.now() < before + 2);
+    outlastClockError();
     await history.call('read', 'orders', () => []);
     Histories.checked(history, checkSet(history));
     const events = new Timeline(log).events(run, 'failed', histories);
