@@ -6,6 +6,7 @@ import { plain } from '../base/one-line.js';
 import { poll } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { adviceOn } from '../nats/jetstream/config-advice.js';
 import { placed } from '../nats/jetstream/placement.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { PATIENCE_MS, withRetries } from '../nats/jetstream/retry.js';
@@ -404,7 +405,9 @@ export class TestedStream {
     const key = ignoredKey(sent, answer);
     if (key === undefined) return;
     const text = `nats-server ${this.#version} does not know the key "${plain(key)}"`;
-    throw new LockstepError('usage', `${text} of ${plain(owner)}; correct it or leave it out`);
+    const advice = owner === this.name ? adviceOn({ [key]: sent[key] }) : null;
+    const remedy = advice ?? 'correct it or leave it out';
+    throw new LockstepError('usage', `${text} of ${plain(owner)}; ${remedy}`);
   }
 
   #refusal(error: unknown): LockstepError {

@@ -7,6 +7,7 @@ import { nearest, refusal } from '../io/usage-errors.js';
 
 type Issue = z.core.$ZodIssue;
 
+const FAULT_KEYS = "; lockstep's docs/faults.md has the faults and their keys";
 const TYPES: Readonly<Record<string, string>> = {
   object: 'a mapping',
   array: 'a list',
@@ -32,7 +33,8 @@ export function issueError(
   const meant =
     decimalComma(key, issue.path.reduce(memberOf, raw)) ??
     nearest(key, knownKeys(schema, issue.path));
-  const expected = `a known key${meant}`;
+  const isFault = issue.path.length === 2 && issue.path[0] === 'faults';
+  const expected = `a known key${meant === '' && isFault ? FAULT_KEYS : meant}`;
   const { message } = refusal(path, key, expected);
   const where = path === '' ? plain(key) : `${path}.${plain(key)}`;
   return new LockstepError('usage', message, { where, expected });

@@ -1,4 +1,5 @@
 /** The configuration of a test's stream, and the check of its literal keys at compile time. */
+import type { DURATION_KEYS, OTHER_KEYS, WORD_KEYS } from '../../nats/jetstream/config-keys.js';
 import type { Spelt, WordsAt } from '../../scenario/literal-checks.js';
 
 /**
@@ -10,40 +11,8 @@ export type StreamConfig = Readonly<Record<string, unknown>> & {
   readonly subjects?: readonly string[];
 };
 
-/** The keys whose value is one of a few words. */
-interface Words {
-  retention: 'limits' | 'interest' | 'workqueue';
-  storage: 'file' | 'memory';
-  discard: 'old' | 'new';
-  compression: 'none' | 's2';
-  persist_mode: 'default' | 'async' | '';
-}
-
-/** The other keys of `StreamConfig` in server/stream.go of nats-server 2.9 to 2.15. */
-type OtherKey =
-  | 'name'
-  | 'description'
-  | 'metadata'
-  | 'subjects'
-  | 'subject_transform'
-  | 'subject_delete_marker_ttl'
-  | `max_${'consumers' | 'msgs' | 'bytes' | 'age' | 'msgs_per_subject' | 'msg_size'}`
-  | `allow_${'direct' | 'rollup_hdrs' | 'atomic' | 'batched'}`
-  | `allow_msg_${'ttl' | 'counter' | 'schedules'}`
-  | `deny_${'delete' | 'purge'}`
-  | 'discard_new_per_subject'
-  | 'duplicate_window'
-  | 'consumer_limits'
-  | 'num_replicas'
-  | 'placement'
-  | 'no_ack'
-  | 'first_seq'
-  | 'mirror'
-  | 'mirror_direct'
-  | 'sources'
-  | 'republish'
-  | 'sealed'
-  | 'template_owner';
+type Words = { -readonly [K in keyof typeof WORD_KEYS]: (typeof WORD_KEYS)[K][number] };
+type OtherKey = (typeof DURATION_KEYS | typeof OTHER_KEYS)[number];
 
 /** `Word` with any one character left out. */
 type Shortened<Word, Before extends string = ''> = Word extends `${infer First}${infer Rest}`

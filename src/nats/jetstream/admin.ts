@@ -2,7 +2,7 @@
  * JetStream requests that change something: what a driver does to its own streams, and what it asks
  * of their leaders. Code that only reads uses api.ts.
  */
-import { toErrorData } from '../../base/errors.js';
+import { LockstepError, toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { API_ERROR } from '../assumptions.js';
 import { JetStreamApi } from './api.js';
@@ -10,8 +10,11 @@ import type { NatsConnection } from 'nats';
 import { openConnection } from '../connect/connection.js';
 import type { Settings } from '../connect/settings.js';
 import { apiErrorOf, unlessApiError } from './requests.js';
+import { adviceOn } from './config-advice.js';
 import { untilListed } from './listed.js';
 import { placementOf, type Placement } from './descriptions.js';
+
+const MISCONFIGURED: readonly (number | null)[] = [API_ERROR.invalidJson, API_ERROR.invalidConfig];
 
 export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
   /** Also for publishing. */
@@ -27,14 +30,25 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
    * @param waits  false: returns with the answer, when other requests may not find the stream yet
    */
   async createStream(config: Json & { readonly name: string }, waits = true): Promise<Json> {
-    const answer = await this.request(`STREAM.CREATE.${config.name}`, config);
+    const answer = await this.#configure('CREATE', config);
     if (waits) await untilListed(config.name, () => this.streamNames());
     return answer;
   }
 
   /** @param config  the whole new configuration */
   updateStream(config: Json & { readonly name: string }): Promise<Json> {
-    return this.request(`STREAM.UPDATE.${config.name}`, config);
+    return this.#configure('UPDATE', config);
+  }
+
+  async #configure(verb: string, config: Json & { readonly name: string }): Promise<Json> {
+    try {
+      return await this.request(`STREAM.${verb}.${config.name}`, config);
+    } catch (error) {
+      const advice = MISCONFIGURED.includes(apiErrorOf(error)) ? adviceOn(config) : null;
+      if (advice === null) throw error;
+      const { code, message, detail } = toErrorData(error);
+      throw new LockstepError(code, `${message}; ${advice}`, detail);
+    }
   }
 
   /** A stream that is already gone counts as deleted. */

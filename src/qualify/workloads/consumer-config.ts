@@ -6,6 +6,7 @@ import { ruleError, usageError } from '../../base/errors.js';
 import { isObject, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { shownPath, type ReadFile } from '../../io/source.js';
 import { isStreamName } from '../../nats/connect/subjects.js';
+import { nanosecondsAdvice } from '../../nats/jetstream/config-advice.js';
 import { matches } from '../../verify/selection.js';
 import {
   isQueue,
@@ -62,7 +63,13 @@ export function readConsumer(
 ): ListedConsumer {
   if (typeof text === 'string') return text;
   const read = text.info === undefined ? {} : readInfo(`${where}.info`, text.info, readFile);
-  return { config: withoutKeys({ ...read, ...text.config }, (_, value) => value === null) };
+  const config = withoutKeys({ ...read, ...text.config }, (_, value) => value === null);
+  // No server would refuse these, since they are replaced.
+  for (const key of ['ack_wait', 'backoff', 'inactive_threshold']) {
+    const wrong = [config[key] ?? []].flat().find((each) => typeof each !== 'number');
+    if (wrong !== undefined) throw ruleError(`${where}.config.${key}`, nanosecondsAdvice(wrong));
+  }
+  return { config };
 }
 
 export function consumerNameOf(consumer: ListedConsumer): string {

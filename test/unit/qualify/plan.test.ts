@@ -162,6 +162,10 @@ describe('a scenario with streams', () => {
       'streams[0].consumers[0].info',
       { streams: [{ ...ONE[0], consumers: [{ info: 'test/fixtures/nats/ORDERS.info.json' }] }] },
     ],
+    [
+      'streams[0].consumers[0].config.ack_wait',
+      { streams: [{ ...ONE[0], consumers: [{ config: { name: 'a', ack_wait: '30s' } }] }] },
+    ],
     ['streams[0].config.sources', withConfig({ sources: [{ name: 'T' }, { name: 'T' }] })],
     ['streams[0].config', withConfig({ sources: [{ name: 'T' }], max_msg_size: 100 })],
     ['streams[0].config.num_replicas', withConfig({ num_replicas: 5 })],
@@ -224,7 +228,7 @@ describe('a scenario with streams', () => {
     const text = blockOf('docs/streams.md', 'version: 1');
     const readFile = (): string => readInput('test/fixtures/nats/ORDERS.info.json');
     const plan = planStreams(parseSource(text, 'docs'), { ...OPTIONS, readFile });
-    expect(plan.streams).toHaveLength(2);
+    expect(plan.streams).toHaveLength(3);
     const listed = text.replace('faults: generated\n', blockOf('docs/streams.md', 'faults:'));
     const { faults } = planStreams(parseSource(listed, 'docs'), { readFile, canUpgrade: true });
     expect(faults.map(({ action }) => action.kind)).toEqual(['update', 'kill', 'upgrade']);
