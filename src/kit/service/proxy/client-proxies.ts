@@ -98,10 +98,10 @@ export class ClientProxies implements AsyncDisposable {
     return () => void this.#delays.delete(delay);
   }
 
-  /** Announces lame-duck mode in place of that server. Returns the connections that got the notice. */
-  giveNotice(server: string): Connection[] {
+  /** Announces lame-duck mode in place of that server. False: no connection got the notice. */
+  giveNotice(server: string): boolean {
     const own = this.observer.connections.filter((each) => this.#serverOf.get(each) === server);
-    return own.filter((connection) => connection.giveNotice());
+    return own.filter((connection) => connection.giveNotice()).length > 0;
   }
 
   /** Drops the data held back for a client that was killed, so that it never arrives. */

@@ -301,6 +301,7 @@ export class ArmedFault {
         triggeredMs,
         lagMs,
         handOver,
+        circumstances: this.circumstances,
         helpNow: () => this.#help.beginEarly(),
       };
       if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help.begin();

@@ -21,6 +21,8 @@ export class Circumstances {
   remark: string | null = null;
   /** The messages that it received between SIGTERM and its end. */
   readonly inShutdown: Step[] = [];
+  /** The messages that services received between a lame-duck notice and the stop of that server. */
+  afterNotice: readonly Step[] = [];
   /** The messages in hand that have had no step since. */
   #open = new Set<string>();
   #hasBegun = false;

@@ -253,7 +253,7 @@ export class Coverage {
     );
     return this.#baseline!.services.filter(
       ({ name }) => !points.some(({ service }) => service === name),
-    ).map(({ name }) => `a fault of ${name} itself`);
+    ).map(({ name }) => `a fault that is aimed at ${name}`);
   }
 
   #faultsLeftOut(): string[] {
@@ -374,7 +374,9 @@ export class Coverage {
       passed.flatMap(({ trial, goal }) => (trial.recoveryMs === null ? [] : goal)),
     );
     const idle = passed.filter(({ goal }) => !followed.has(goal));
-    return idle.length === 0 ? [] : [`new work after ${counted(idle.length, 'fault')}`];
+    return idle.length === 0
+      ? []
+      : [`new work after the fault at ${counted(idle.length, 'point')}`];
   }
 }
 

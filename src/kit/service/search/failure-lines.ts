@@ -74,6 +74,7 @@ function circumstanceLines({
   inHand,
   acknowledgedLater,
   inShutdown,
+  afterNotice,
   earlyDeliveries,
   remark,
 }: Circumstances): string[] {
@@ -93,6 +94,9 @@ function circumstanceLines({
       ? []
       : [`then it acknowledged ${messagesText(acknowledgedLater)} without another delivery`]),
     ...(inShutdown.length === 0 ? [] : [`in its shutdown it received ${messagesText(inShutdown)}`]),
+    ...(afterNotice.length === 0
+      ? []
+      : [`after the lame-duck notice it received ${messagesText(afterNotice)}`]),
     ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } turns that off`]),
     ...(remark === null ? [] : [remark]),
   ];

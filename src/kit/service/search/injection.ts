@@ -8,6 +8,7 @@ import type { ServerFaults } from '../server-faults.js';
 import type { Service } from '../service.js';
 import type { Stream } from '../stream.js';
 import type { TestParts } from '../test-parts.js';
+import type { Circumstances } from './circumstances.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import type { Gate } from './gate.js';
 import type { Recovery } from './recovery.js';
@@ -44,6 +45,7 @@ export interface Injection extends FaultTarget, Hit {
   readonly lagMs: number;
   readonly gate: Gate;
   readonly recovery: Recovery;
+  readonly circumstances: Circumstances;
   /** Begins to redeliver early although the fault is not over. */
   readonly helpNow: () => void;
   /** Gives what an ended process has left to its siblings, and waits for them; null: they need not take it. */

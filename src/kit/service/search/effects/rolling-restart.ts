@@ -1,11 +1,11 @@
 /** Restarts one server after the other. While its server is away, a service has to move and to work. */
 import { LockstepError } from '../../../../base/errors.js';
-import { listed } from '../../../../base/text.js';
+import { counted, listed } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import { isReplicated, placementOf } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
 import { MET, seenInError } from '../../../../testbed/until.js';
-import { INPUTS } from '../../proxy/traffic.js';
+import { INPUTS, type Step } from '../../proxy/traffic.js';
 import type { Service } from '../../service.js';
 import { awaitWork, lookForWork } from '../await-work.js';
 import {
@@ -106,26 +106,27 @@ async function sendAfterNotice(
   server: string,
   on: Injection,
 ): Promise<boolean> {
-  const { gate, parts } = on;
-  const connections = services.flatMap(({ proxies }) => proxies.giveNotice(server));
-  const hasNotice = (): boolean => connections.some(({ isOpen }) => isOpen);
+  const { gate, parts, circumstances } = on;
   const until = (isMet: () => boolean | Promise<boolean>): Promise<unknown> =>
-    poll(GRACE_PERIOD, async () => !hasNotice() || parts.signal.aborted || isMet());
+    poll(GRACE_PERIOD, async () => parts.signal.aborted || isMet());
   await until(() => gate.waiting > 0);
+  const warned = services.filter(({ proxies }) => proxies.giveNotice(server));
+  if (warned.length === 0) return false;
+  parts.faults.add({ fault: 'lame-duck notice', on: server });
   const from = parts.traffic.steps.length;
-  if (!hasNotice() || gate.letOneThrough() === null) return false;
-  const hasReceived = (): boolean =>
+  if (gate.letOneThrough() === null) return false;
+  const received = (): Step[] =>
     parts.traffic.steps
       .slice(from)
-      .some(
-        ({ service, kind }) =>
-          INPUTS.includes(kind) && services.some(({ name }) => name === service),
+      .filter(
+        ({ service, kind }) => INPUTS.includes(kind) && warned.some(({ name }) => name === service),
       );
-  await until(hasReceived);
-  const isMet = hasNotice() && hasReceived();
+  await until(() => received().length > 0);
   // The stop could take its ack along, and the redelivery would make up for work that was skipped.
-  if (isMet) await until(async () => (await lookForWork(services, on).catch(seenInError)) === null);
-  return isMet;
+  if (received().length > 0)
+    await until(async () => (await lookForWork(warned, on).catch(seenInError)) === null);
+  circumstances.afterNotice = received();
+  return circumstances.afterNotice.length > 0;
 }
 
 /** @internal */
@@ -161,7 +162,11 @@ function untilMoved(
     // It may have closed one of its connections on purpose.
     const isContent = open > 0 && attempts === 0 && Date.now() - fromMs > RECONNECT_MS;
     if (open >= count || isContent || !service.isUp || parts.signal.aborted) return MET;
-    const seen = `${server} is away, and a connection of ${name} has tried it ${attempts} times, but no other server`;
+    const tried =
+      attempts === 0
+        ? 'is closed, and has tried no server since'
+        : `has tried it ${counted(attempts, 'time')}, but no other server`;
+    const seen = `${server} is away, and a connection of ${name} ${tried}`;
     if (attempts < ATTEMPTS_MAX * count) return { seen };
     throw new LockstepError('checkFailed', `${seen}: give each client all URLs of NATS_URL`);
   });

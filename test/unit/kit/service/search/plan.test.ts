@@ -1056,7 +1056,7 @@ describe('the result', () => {
     expect(resultOf(...given, ['mail'])).toMatchObject({
       outcome: 'passed',
       last: expect.stringMatching(
-        /^not tested: a fault of mail itself.*step-downs of IN \(one replica\)/,
+        /^not tested: a fault that is aimed at mail.*step-downs of IN \(one replica\)/,
       ),
     });
   });
