@@ -33,7 +33,7 @@ export interface FaultOutcome {
   status: FaultStatus;
   /** Milliseconds since every stream had its first message. */
   atMs: number | null;
-  /** For a freeze or a partition: how long it lasted. */
+  /** How long it lasted, or its server was down. */
   forMs?: number;
   server: string | null;
   /** For a partition: the separated servers, in the words of a scenario, whose `r1` is `n1`. */
@@ -305,7 +305,7 @@ export class FaultSchedule {
     onEvent({ ...event, fault: outcome.kind, slot: lane }, this.#now() - atMs);
     const holds = outcome.kind === 'freeze' || outcome.kind === 'partition';
     if (state === 'healed') {
-      if (holds && progress.atMs !== null) outcome.forMs ??= Math.round(atMs - progress.atMs);
+      if (progress.atMs !== null) outcome.forMs ??= Math.round(atMs - progress.atMs);
       if (holds) outcome.deposed ??= this.#deposedBy(progress);
       progress.overMs ??= atMs;
       disturbances.release(id, Date.now());

@@ -94,6 +94,9 @@ export function untestedOf(
   hasFollowerStates = true,
 ): Untested {
   const planned = new Map(plan.faults.map((fault) => [fault.id, fault]));
+  const movesConsumers = summary.faults.some(
+    ({ kind, met }) => kind === 'consumerStepDown' && met.length > 0,
+  );
   const entries = plan.streams.map((stream): [string, string[]] => {
     const { config, consumers } = stream;
     const { name } = config;
@@ -102,6 +105,7 @@ export function untestedOf(
     const isMoved = ({ name }: { name: string }): boolean =>
       faults.some(({ kind, consumer = name }) => kind === 'consumerStepDown' && consumer === name);
     if (!consumers.every(isMoved)) met.delete('consumerStepDown');
+    else if (consumers.length === 0 && movesConsumers) met.add('consumerStepDown');
     const idle = summary.faults.filter(
       ({ id, changedNothing }) =>
         changedNothing === true && !plan.isGenerated && planned.get(id)!.streams.includes(name),

@@ -118,7 +118,9 @@ function workloadLines({ name: stream, workloads }: StreamResult): string[] {
 function faultText(fault: FaultOutcome): string {
   const { kind, status, server, links, on, atMs, forMs, roles, changedNothing } = fault;
   // Replica r1 of a scenario is server n1.
-  const what = `${kind} ${server ?? links?.replaceAll(/\br(?=\d)/g, 'n') ?? on ?? ''}`.trimEnd();
+  const subject = kind === 'consumerStepDown' ? (fault.consumer ?? 'of all consumers') : on;
+  const what =
+    `${kind} ${server ?? links?.replaceAll(/\br(?=\d)/g, 'n') ?? subject ?? ''}`.trimEnd();
   const length = forMs === undefined ? '' : ` for ${duration(forMs)}`;
   const led = Object.keys(roles).filter((stream) => roles[stream] === 'leader');
   const role = led.length === 0 ? '' : `, while it led ${namesText(led)}`;
@@ -143,6 +145,6 @@ function messageLines(streams: readonly StreamResult[]): string[] {
     `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
       (removed === 0
         ? ''
-        : `, from which limits and clients had removed ${grouped(removed)} in all`),
+        : `, from which limits and clients had removed ${grouped(removed)}; each replica counts`),
   ];
 }
