@@ -67,6 +67,8 @@ export class Runner {
   readonly #disturbances = new Disturbances();
   /** By stream: what its check is waiting for. */
   readonly #waits = new Map<string, string>();
+  /** By stream: its latest verdict. */
+  readonly #judged = new Map<string, StreamResult>();
   readonly #plan: StreamsPlan;
   readonly #options: RunOptions;
   /** Its reason is the error that ends the run early. */
@@ -181,6 +183,7 @@ export class Runner {
       entrances,
       stallAtMostMs: plan.stallAtMostMs,
       onWait: this.#noteWait,
+      onJudged: (result: StreamResult) => void this.#judged.set(result.name, result),
       signal,
     };
     const judged = judgeStreams([...streams.values()], judging, () =>
@@ -324,6 +327,10 @@ export class Runner {
     if (this.reasons.some(({ verdict }) => verdict === 'violated')) return;
     const isUnknown = code === 'timeout' || code === 'interrupted';
     this.reasons.push({ verdict: isUnknown ? 'inconclusive' : 'harness', text: message });
+    for (const { name, symptom, reasons } of this.#judged.values()) {
+      const text = `before that, the check of ${name} had found: ${reasons[0] ?? ''}`;
+      if (symptom !== null) this.reasons.push({ verdict: 'inconclusive', text });
+    }
   }
 
   #fail(code: 'timeout' | 'interrupted', text: string): void {

@@ -21,6 +21,7 @@ import { readCopy } from './reading.js';
 import type { Recovery } from './recovery.js';
 import { checkSources } from './sources.js';
 import type { RecoveryOptions } from './stall-watch.js';
+import type { StreamResult } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import { weightsIn } from './weights.js';
@@ -32,6 +33,8 @@ export interface JudgeOptions extends RecoveryOptions {
   readonly access: JetStreamAccess;
   readonly disturbances: Disturbances;
   readonly entrances: Entrances;
+  /** Called with each verdict, which a later reading may replace. */
+  readonly onJudged: (result: StreamResult) => void;
 }
 
 /** Checks copies that were read, with the limits as they apply at the time of the call. */

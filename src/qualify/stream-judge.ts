@@ -230,6 +230,7 @@ export class StreamJudge {
       ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
+    this.#options.onJudged(result);
     const look = new LastLook(this.stream, this.#recovery, this.#options);
     const lastLook = async (): Promise<Reason[]> =>
       this.#doubts.unlessErased([

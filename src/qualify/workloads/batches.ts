@@ -1,6 +1,6 @@
 /**
  * Publishes atomic batches. A batch is stored whole and in a row, or not at all, and never without
- * its commit. Upstream: jetstream_batching.go.
+ * its commit or with a gap. Upstream: jetstream_batching.go.
  */
 import { counted, grouped } from '../../base/text.js';
 import type { Published } from '../ledger.js';
@@ -9,6 +9,8 @@ import { asQueue, excludes, without } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const LENGTH = { min: 2, max: 5 };
+/** The positions of a lost message: the first, and one after it. */
+const GAPS = [0, 1];
 /** A server keeps 50 open batches of a stream, each for 10 s. */
 const EVERY_MS = 500;
 
@@ -21,7 +23,8 @@ export const batches: Workload = {
 
 interface Batch {
   readonly messages: Published[];
-  readonly hasCommit: boolean;
+  /** False: it lacks its commit, or another message. */
+  readonly isComplete: boolean;
 }
 
 class Batches implements Client {
@@ -36,7 +39,7 @@ class Batches implements Client {
   }
 
   audit(seen: Seen): Obstacle[] {
-    const torn = this.#batches.flatMap(({ messages, hasCommit }) => {
+    const torn = this.#batches.flatMap(({ messages, isComplete }) => {
       const at = messages.findIndex((message) => seen.seqOf(message) !== null);
       if (at === -1) return [];
       const seq = seen.seqOf(messages[at]!)!;
@@ -44,7 +47,7 @@ class Batches implements Client {
         const [own, due] = [seen.seqOf(message), seq - at + nth];
         return own === null ? excludes(seen, due, [message]) : own !== due;
       };
-      return !hasCommit || messages.some(isMisplaced) ? seq : [];
+      return !isComplete || messages.some(isMisplaced) ? seq : [];
     });
     return proven(
       'torn',
@@ -57,10 +60,12 @@ class Batches implements Client {
 
   async #step(): Promise<string | null> {
     const { publisher, ledger, prng, disturbances } = this.#context;
-    if (disturbances.areOn ? prng.chance('abandon', 1, 8) : this.#stepsSinceFaults++ === 0)
-      this.#begin(false);
-    const { messages, headers } = this.#begin(true);
-    const commit = { ...headers, 'Nats-Batch-Commit': '1' };
+    const isFirstAfter = !disturbances.areOn && this.#stepsSinceFaults++ === 0;
+    if (isFirstAfter || (disturbances.areOn && prng.chance('abandon', 1, 8))) this.#begin(false);
+    if (isFirstAfter) for (const lost of GAPS) this.#sendWithGap(lost);
+    else if (disturbances.areOn && prng.chance('gap', 1, 8))
+      this.#sendWithGap(prng.pick('lost', GAPS));
+    const { messages, commit } = this.#begin(true);
     const { message, failure } = await publisher.send(publisher.nextSubject(), commit);
     const { seq } = message;
     if (seq !== null) {
@@ -72,18 +77,32 @@ class Batches implements Client {
     return failure;
   }
 
-  /** Sends all messages of a batch but the last. Returns them, and the headers of the last. */
-  #begin(hasCommit: boolean): { messages: Published[]; headers: Record<string, string> } {
+  /** As a client does whose message is lost in a change of leader. */
+  #sendWithGap(lost: number): void {
+    const { publisher } = this.#context;
+    const { messages, commit } = this.#begin(false, lost);
+    messages.push(publisher.post(publisher.nextSubject(), commit));
+  }
+
+  /**
+   * Sends all messages of a batch but the last. Returns them, and the headers of the last.
+   *
+   * @param lost  the position of one that is left out
+   */
+  #begin(
+    isComplete: boolean,
+    lost?: number,
+  ): { messages: Published[]; commit: Record<string, string> } {
     const { prng, publisher } = this.#context;
     const id = `batch-${this.#batches.length}`;
     const headersOf = (at: number): Record<string, string> => {
       return { 'Nats-Batch-Id': id, 'Nats-Batch-Sequence': String(at + 1) };
     };
-    const length = prng.between('length', LENGTH.min, LENGTH.max) - 1;
-    const messages = Array.from({ length }, (_, at) =>
-      publisher.post(publisher.nextSubject(), headersOf(at)),
-    );
-    this.#batches.push({ messages, hasCommit });
-    return { messages, headers: headersOf(length) };
+    const length = (lost ?? 0) + prng.between('length', LENGTH.min, LENGTH.max) - 1;
+    const messages = Array.from({ length }, (_, at) => at)
+      .filter((at) => at !== lost)
+      .map((at) => publisher.post(publisher.nextSubject(), headersOf(at)));
+    this.#batches.push({ messages, isComplete });
+    return { messages, commit: { ...headersOf(length), 'Nats-Batch-Commit': '1' } };
   }
 }

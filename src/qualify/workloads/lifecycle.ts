@@ -7,6 +7,7 @@
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { listed } from '../../base/text.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
 import { changedKeys, differs, isQueue, replicasOf } from '../config.js';
 import type { Obstacle } from '../symptoms.js';
 import { changedSettings } from './consumer-changes.js';
@@ -62,7 +63,38 @@ class Lifecycle implements Client {
         ? obstaclesOf(asset, await inventory.copiesOf(asset.name), this.#replicas)
         : obstaclesOf(asset, await inventory.copiesOf(stream, asset.name), holders),
     );
-    return (await Promise.all(obstacles)).flat();
+    const found = await Promise.all(obstacles);
+    const sound = this.#assets.filter((_, at) => found[at]?.length === 0);
+    return [...found.flat(), ...(holders === 0 ? [] : await this.#mislisted(sound))];
+  }
+
+  /** The metadata can keep what no server runs, and then refuses its subjects or counts it toward a limit. */
+  async #mislisted(assets: readonly Asset[]): Promise<Obstacle[]> {
+    const { admin, stream } = this.#context;
+    const names = {
+      stream: await withRetries(() => admin.streamNames()),
+      consumer: await withRetries(() => admin.consumerNames(stream)),
+    };
+    return assets.flatMap(({ kind, name, states }): Obstacle[] => {
+      const isListed = names[kind].includes(name);
+      if (states.some((state) => (state !== null) === isListed)) return [];
+      const parts = [`list of ${kind}s`];
+      return isListed
+        ? [
+            {
+              symptom: 'revived',
+              parts,
+              text: `the ${kind} ${name} was deleted, and is still listed`,
+            },
+          ]
+        : [
+            {
+              symptom: 'vanished',
+              parts,
+              text: `the ${kind} ${name} was created, and is not listed`,
+            },
+          ];
+    });
   }
 
   async #step(): Promise<string | null> {

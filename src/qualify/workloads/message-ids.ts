@@ -9,6 +9,7 @@ import { counted, grouped } from '../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.js';
 import { EXPIRY_GRACE_MS } from '../limits.js';
 import type { Published } from '../ledger.js';
+import type { Sent } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { asCopied, asQueue, excludes } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
@@ -116,7 +117,20 @@ class MessageIds implements Client {
       if (failure !== null) return failure;
       unproved.delete(id);
     }
-    return null;
+    return await this.#sendTwiceAtOnce(this.#add());
+  }
+
+  /** The second one arrives before the first is stored. It may get any answer, but may not be stored too. */
+  async #sendTwiceAtOnce(id: Id): Promise<string | null> {
+    const [first, second] = await Promise.all([this.#publish(id), this.#publish(id)]);
+    id.attempts.push(first.message, second.message);
+    for (const { duplicateOf } of [first, second]) if (duplicateOf) id.named.add(duplicateOf);
+    return first.failure;
+  }
+
+  #publish({ name }: Id): Promise<Sent> {
+    const { publisher } = this.#context;
+    return publisher.send(publisher.nextSubject(), { 'Nats-Msg-Id': name });
   }
 
   /** The stored ids that it has to know. */
@@ -133,10 +147,7 @@ class MessageIds implements Client {
   }
 
   async #send(id: Id): Promise<string | null> {
-    const { publisher } = this.#context;
-    const { message, duplicateOf, failure } = await publisher.send(publisher.nextSubject(), {
-      'Nats-Msg-Id': id.name,
-    });
+    const { message, duplicateOf, failure } = await this.#publish(id);
     id.attempts.push(message);
     if (duplicateOf === 0) this.#noteUnnamed(id, message);
     else if (duplicateOf !== null) this.#noteNamed(id, message, duplicateOf);

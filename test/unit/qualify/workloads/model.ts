@@ -48,6 +48,9 @@ export class Model {
   /** By name. */
   readonly #streams = new Map<string, Json>();
   readonly #consumers = new Map<string, Json>();
+  readonly #ghosts: string[] = [];
+  /** The ids whose answer has not left yet. */
+  readonly #inFlight = new Set<string>();
   /** `books 17`, for each acknowledgement. */
   readonly #acked = new Set<string>();
   /** The deliveries, by the same key. */
@@ -213,7 +216,18 @@ export class Model {
     if (this.#has('refuses deletions'))
       return Promise.reject(new LockstepError('timeout', REFUSAL));
     const all = consumer === null ? this.#streams : this.#consumers;
+    if (this.#has(`lists a deleted ${consumer === null ? 'stream' : 'consumer'}`))
+      this.#ghosts.push(consumer ?? stream);
     return this.#ask(() => this.#has('ignores deletions') || all.delete(consumer ?? stream));
+  }
+
+  streamNames(): Promise<string[]> {
+    const own = this.#has('lists no new stream') ? [] : this.#streams.keys();
+    return Promise.resolve(['S', ...own, ...this.#ghosts]);
+  }
+
+  consumerNames(): Promise<string[]> {
+    return Promise.resolve([...this.#consumers.keys(), ...this.#ghosts]);
   }
 
   #put(all: Map<string, Json>, name: string, config: Json): Promise<Json> {
@@ -236,6 +250,9 @@ export class Model {
       return this.#refusals++ === 0
         ? { error: { code: 503, err_code: 10_008 } }
         : { seq: 0, duplicate: true };
+    if (this.#inFlight.has(id) && this.#has('knows no id in flight')) this.#ids.delete(id);
+    if (id !== '') this.#inFlight.add(id);
+    queueMicrotask(() => this.#inFlight.delete(id));
     const isElsewhere = this.#knows(id) && this.#ids.get(id)!.subject !== message.subject;
     if (isElsewhere && this.#has('knows ids by subject')) this.#ids.delete(id);
     if (this.#knows(id)) return { seq: this.#ids.get(id)!.seq, duplicate: true };
@@ -265,7 +282,11 @@ export class Model {
     if (!this.isLossy) this.#written.add(message.subject);
     const isLax = (): boolean =>
       (!this.isLossy && this.#has('ignores revisions after the faults')) ||
-      (isFirst && earlier.length > 0 && this.#has('ignores the first revision of a key'));
+      (isFirst && earlier.length > 0 && this.#has('ignores the first revision of a key')) ||
+      (expected === '0' &&
+        earlier.at(-1)!.seq <= this.#overSeq &&
+        !this.isLossy &&
+        this.#has('creates an old key again'));
     const isInvented = (): boolean =>
       earlier.length === 0
         ? this.#has('takes any revision of a missing key') ||
@@ -332,7 +353,8 @@ export class Model {
     if (header('Batch-Commit') === '') return {};
     if (staged.length === Number(header('Batch-Sequence')))
       return { seq: staged.map((each) => this.#store(each)).at(-1) };
-    if (this.#has('stores incomplete batches')) for (const each of staged) this.#store(each);
+    if (this.#has(this.isLossy ? 'stores incomplete batches' : 'overlooks a gap after the faults'))
+      for (const each of staged) this.#store(each);
     return { error: { code: 400 } };
   }
 
