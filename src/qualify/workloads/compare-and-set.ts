@@ -191,17 +191,12 @@ class CompareAndSet implements Client {
       if (failure !== null && !isRefused) return failure;
     }
     // A new leader may be wrong about a key only until its first write.
+    const triesWrong = disturbances.areOn ? prng.chance('wrong', 1, 2) : this.#unproved.has(name);
     const revision = this.#revisions.get(key)!;
-    const writes = [...this.#wrongRevisions(name, revision), revision];
+    const wrong = [REVISION_UNUSED, ...(revision > 0 ? new Set([0, revision - 1]) : [])];
+    const writes = [...(triesWrong ? wrong : []), revision];
     const sent = await Promise.all(writes.map((expected) => this.#send(key, expected)));
     return sent.at(-1)!.failure;
-  }
-
-  #wrongRevisions(name: string, revision: number): number[] {
-    const { prng, disturbances } = this.#context;
-    const all = [REVISION_UNUSED, ...(revision > 0 ? new Set([0, revision - 1]) : [])];
-    if (!disturbances.areOn) return this.#unproved.has(name) ? all : [];
-    return prng.chance('wrong', 1, 2) ? [prng.pick('revision', all)] : [];
   }
 
   async #send(

@@ -115,6 +115,19 @@ onServers('the readings of a stream', () => {
     expect(named.map(([name]) => name)).toEqual(['PURGED']);
   });
 
+  it('name what they had found when a run ends early', async () => {
+    vi.spyOn(Replicas.prototype, 'expire').mockRejectedValue(new LockstepError('timeout', 'late'));
+    const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
+    const { summary } = await runHarmed(
+      { servers: 1, streams, expect: { stallAtMost: '3s' } },
+      (admin) => admin.deleteConsumer('S', 'books'),
+    );
+    expect(summary.reasons.map(({ text }) => text)).toEqual([
+      'late',
+      expect.stringMatching(/^before that, the check of S had found: .*books/),
+    ]);
+  });
+
   it('decide nothing if a server hangs after them', async () => {
     const polls = vi.spyOn(NatsServer.prototype, 'monitor');
     vi.spyOn(Replicas.prototype, 'expire').mockImplementation(() => {
