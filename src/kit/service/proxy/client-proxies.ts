@@ -22,18 +22,19 @@ export class ClientProxies implements AsyncDisposable {
   readonly #holds = new Set<() => void>();
 
   readonly #delays: Set<Delay>;
-  readonly #serverOf: WeakMap<Connection, string>;
+  /** By the name of the server. */
+  readonly #notices: ReadonlyMap<string, () => boolean>;
 
   private constructor(
     proxies: ReadonlyMap<string, RouteProxy>,
     delays: Set<Delay>,
-    serverOf: WeakMap<Connection, string>,
+    notices: ReadonlyMap<string, () => boolean>,
     observer: ClientObserver,
   ) {
     this.observer = observer;
     this.#proxies = proxies;
     this.#delays = delays;
-    this.#serverOf = serverOf;
+    this.#notices = notices;
   }
 
   /** Clients without credentials connect as `user`. If that is null, they are not admitted. */
@@ -43,19 +44,26 @@ export class ClientProxies implements AsyncDisposable {
   ): Promise<ClientProxies> {
     const delays = new Set<Delay>();
     const delayMs = (): number => [...delays].reduce((most, { ms }) => Math.max(most, ms), 0);
-    const serverOf = new WeakMap<Connection, string>();
-    const openTap = (server: string): Connection => {
-      const connection = new Connection(observer, user, delayMs);
-      serverOf.set(connection, server);
-      observer.onOpen(connection);
-      return connection;
-    };
     const proxies = new Map<string, RouteProxy>();
+    const notices = new Map<string, () => boolean>();
     for (const server of bed.servers.servers) {
-      const portOf = (): number | null => (server.pid === null ? null : server.port);
-      proxies.set(server.name, await RouteProxy.open(portOf, () => openTap(server.name)));
+      const own = new WeakSet<Connection>();
+      let lameDuckPid: number | null = null;
+      const portOf = (): number | null =>
+        server.pid === null || server.pid === lameDuckPid ? null : server.port;
+      const openTap = (): Connection => {
+        const connection = new Connection(observer, user, delayMs);
+        own.add(connection);
+        observer.onOpen(connection);
+        return connection;
+      };
+      proxies.set(server.name, await RouteProxy.open(portOf, openTap));
+      notices.set(server.name, () => {
+        lameDuckPid = server.pid;
+        return observer.connections.filter((each) => own.has(each) && each.giveNotice()).length > 0;
+      });
     }
-    return new ClientProxies(proxies, delays, serverOf, observer);
+    return new ClientProxies(proxies, delays, notices, observer);
   }
 
   get urls(): string[] {
@@ -98,10 +106,12 @@ export class ClientProxies implements AsyncDisposable {
     return () => void this.#delays.delete(delay);
   }
 
-  /** Announces lame-duck mode in place of that server. False: no connection got the notice. */
+  /**
+   * Announces lame-duck mode in place of that server, which then takes no connection until it has restarted.
+   * False: no connection got the notice.
+   */
   giveNotice(server: string): boolean {
-    const own = this.observer.connections.filter((each) => this.#serverOf.get(each) === server);
-    return own.filter((connection) => connection.giveNotice()).length > 0;
+    return this.#notices.get(server)!();
   }
 
   /** Drops the data held back for a client that was killed, so that it never arrives. */

@@ -35,6 +35,8 @@ export class Connection implements Tap {
   /** The latest INFO of its server; null: none has come, or the connection uses TLS. */
   #info: string | null = null;
   #hasNotice = false;
+  /** Before that, a client takes no further INFO. */
+  #hasShakenHands = false;
   #isOpen = true;
   #isEnded = false;
 
@@ -106,7 +108,8 @@ export class Connection implements Tap {
 
   /** Announces lame-duck mode in place of its server. False: the client cannot receive that. */
   giveNotice(): boolean {
-    if (this.#info === null || !this.#isOpen || this.back.writableEnded) return false;
+    const canReceive = this.#hasShakenHands && this.#isOpen && !this.back.writableEnded;
+    if (this.#info === null || !canReceive) return false;
     this.#hasNotice = true;
     this.back.push(this.#info.replace('{', `{${NOTICE},`));
     return true;
@@ -140,6 +143,7 @@ export class Connection implements Tap {
     if (operation === 'UNSUB') this.#unsubscribe(first, args.length > 1);
     if (operation === '-ERR' && /authorization/i.test(first)) this.#observer.onLoginRefused();
     if (operation === 'INFO' && !bytes.includes(NOTICE)) this.#info = bytes.toString();
+    if (operation === 'PONG') this.#hasShakenHands = true;
     // A server gives its notice once.
     if (operation === 'INFO' && bytes.includes(NOTICE) && this.#hasNotice) return null;
     if (operation !== 'CONNECT') return bytes;

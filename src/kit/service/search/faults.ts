@@ -353,7 +353,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: workedElsewhere,
     happens:
       'Each server in turn enters lame-duck mode and starts again, ' +
-      '[also as another version](#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, it arrives after the first notice, which the proxy gives ahead of the server.',
+      '[also as another version](#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, it arrives after the first notice, which the proxy gives up to 10 s ahead of the server.',
     shows: 'The service moved, and finished a message while its server stayed away.',
     finds: 'It does not move to another server.',
   }),

@@ -45,7 +45,7 @@ describe('a client connection', () => {
   });
 
   it.each([true, false])('gets one lame-duck notice; ahead of its server: %s', async (isAhead) => {
-    const [info, notice] = ['INFO {"port":1}\r\n', 'INFO {"ldm":true,"port":1}\r\n'];
+    const [info, notice] = ['INFO {"port":1}\r\nPONG\r\n', 'INFO {"ldm":true,"port":1}\r\n'];
     const connection = open();
     connection.back.write(info);
     if (isAhead) connection.giveNotice();
@@ -54,10 +54,10 @@ describe('a client connection', () => {
     expect(await text(connection.back.end())).toBe(info + rest);
   });
 
-  it('gets no lame-duck notice before the greeting, or inside TLS', () => {
+  it('gets no lame-duck notice during the handshake, or inside TLS', () => {
     const connection = open();
-    expect(connection.giveNotice()).toBe(false);
     connection.back.write('INFO {"tls_required":true}\r\n');
+    expect(connection.giveNotice()).toBe(false);
     connection.there.write(Buffer.from([0x16, 3, 1]));
     expect(connection.giveNotice()).toBe(false);
   });
