@@ -65,15 +65,21 @@ class Lifecycle implements Client {
     );
     const found = await Promise.all(obstacles);
     const sound = this.#assets.filter((_, at) => found[at]?.length === 0);
-    return [...found.flat(), ...(holders === 0 ? [] : await this.#mislisted(sound))];
+    const mislisted = await this.#mislisted(holders === 0 ? [] : sound).catch((error: unknown) => {
+      // A list that is not given must not hide what the replicas show.
+      if (found.flat().length === 0) throw error;
+      return [];
+    });
+    return [...found.flat(), ...mislisted];
   }
 
   /** The metadata can keep what no server runs, and then refuses its subjects or counts it toward a limit. */
   async #mislisted(assets: readonly Asset[]): Promise<Obstacle[]> {
     const { admin, stream } = this.#context;
+    const has = (kind: Asset['kind']): boolean => assets.some((each) => each.kind === kind);
     const names = {
-      stream: await withRetries(() => admin.streamNames()),
-      consumer: await withRetries(() => admin.consumerNames(stream)),
+      stream: has('stream') ? await withRetries(() => admin.streamNames()) : [],
+      consumer: has('consumer') ? await withRetries(() => admin.consumerNames(stream)) : [],
     };
     return assets.flatMap(({ kind, name, states }): Obstacle[] => {
       const isListed = names[kind].includes(name);
