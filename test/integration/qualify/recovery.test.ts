@@ -9,7 +9,7 @@ import { Arrivals } from '../../../src/qualify/arrivals.js';
 import { changedKeys } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { Inventory } from '../../../src/qualify/inventory.js';
-import { MARKER_HEADER } from '../../../src/qualify/ledger.js';
+import { MARKER_HEADER, type Published } from '../../../src/qualify/ledger.js';
 import { Leftovers, type ReadCopy } from '../../../src/qualify/leftovers.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
@@ -401,14 +401,16 @@ it.each([
   const setting = { disturbances, workloads: ['compareAndSet' as const] };
   const { stream, admin } = await afterFaults({ subjects: ['s.*'] }, {}, setting);
   const { ledger, publisher } = stream;
+  const lastOf = (key: string): Published | undefined =>
+    ledger.messages.findLast(({ subject, seq }) => subject === key && seq !== null);
   vi.spyOn(publisher, 'send').mockImplementation((subject, headers) => {
+    const isConflict = Number(Object.values(headers)[0]) !== (lastOf(subject)?.seq ?? 0);
     const message = ledger.add(subject, 16, Date.now());
-    const isConflict = Number(Object.values(headers)[0]) > 10 * message.id;
     if (!isConflict) ledger.acknowledge(message, 10 * (message.id + 1));
     return Promise.resolve({ message, failure: null, isConflict, duplicateOf: null });
   });
   admin.lastMessage = (_, key) => {
-    const last = ledger.messages.findLast(({ subject, seq }) => subject === key && seq !== null);
+    const last = lastOf(key);
     const stored = { timestamp: 0n, subject: Buffer.from(key), headers: Buffer.alloc(0) };
     return Promise.resolve(
       last ? { ...stored, seq: last.seq!, payload: ledger.payloadOf(last) } : null,
@@ -476,7 +478,8 @@ it('an id is repeated within a window that an update has raised', async () => {
     await stream.workloads.get('messageIds')!.load!.step();
   }
   const ids = send.mock.calls.map(([, headers]) => headers['Nats-Msg-Id']);
-  expect(ids).toEqual(['id-0', 'id-0', 'id-0', 'id-1', 'id-1']);
+  // Each step also sends two new ids twice.
+  expect(ids).toEqual([0, 0, 1, 1, 0, 2, 2, 3, 3].map((nth) => `id-${nth}`));
 });
 
 it('lifecycle updates a consumer only after a check', async () => {
