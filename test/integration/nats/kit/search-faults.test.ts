@@ -145,7 +145,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       mistake: 'skips work after a lame-duck notice',
       servers: 3,
       ids: [...IDS, 'e', 'f', 'g', 'h'],
-      says: 'after the lame-duck notice it received seq 4 of JOBS',
+      says: 'after the lame-duck notice it received seq 5 of JOBS',
     },
     { mistake: 'knows one server', servers: 3, says: 'but no other server' },
     { mistake: 'has a second client for one server', servers: 3, says: 'but no other server' },
