@@ -11,6 +11,7 @@ import {
   type Stage,
   type Stream,
 } from '../../../../src/kit/vitest/index.js';
+import { createBucket, createObjectStore } from '../../../support/nats/buckets.js';
 import {
   consume,
   doneBy,
@@ -274,7 +275,7 @@ describe('nats: on one server', () => {
   });
 
   test('messages() of a bucket accepts purged keys', async ({ nats }) => {
-    const bucket = await (await openClient(nats)).jetstream().views.kv('B', { history: 5 });
+    const bucket = await createBucket(await openClient(nats), 'B', { history: 5 });
     for (const value of ['1', '2']) await bucket.put('tea', value);
     await bucket.purge('tea');
     expect(await (await nats.stream('KV_B')).messages()).toHaveLength(3);
@@ -308,7 +309,7 @@ describe('nats: on one server', () => {
 
   test('a bucket with many replaced values is read with few requests', async ({ nats }) => {
     const client = await openClient(nats);
-    const bucket = await client.jetstream().views.kv('B');
+    const bucket = await createBucket(client, 'B');
     await bucket.put('config', '1');
     for (let at = 0; at < 1_000; at++) client.publish('$KV.B.counter', String(at));
     await bucket.put('counter', 'last');
@@ -324,16 +325,15 @@ describe('nats: the buckets of a service', () => {
   test('keys and objects that are there, and none that were removed', async ({ nats }) => {
     const large = new Uint8Array(300_000).map((_, at) => at % 251);
     await withClient(nats.urls, async (client) => {
-      const { views } = client.jetstream();
-      const prices = await views.kv('prices', { history: 3 });
+      const prices = await createBucket(client, 'prices', { history: 3 });
       await prices.put('tea', '3');
       await prices.put('tea', '4');
       await prices.put('milk', '1');
       await prices.delete('milk');
-      const files = await views.os('files');
+      const files = await createObjectStore(client, 'files');
       await files.link('latest', await files.putBlob({ name: 'large' }, large));
       await files.link('dangling', await files.putBlob({ name: 'gone' }, large));
-      const other = await views.os('other');
+      const other = await createObjectStore(client, 'other');
       await files.link('abroad', await other.putBlob({ name: 'large' }, Uint8Array.of(7)));
       await files.linkStore('store', other);
       await files.delete('gone');
