@@ -1,6 +1,6 @@
 /**
- * What to write in a configuration that a server has refused. Its own reason speaks of Go's types, and may name no key.
- * Only the server refuses a key or a word, since a newer one may know more of them.
+ * Suggests a correction for a configuration that a server has refused. The server's own error
+ * often names a Go type instead of the key. Nothing is refused here: a newer server may know more keys.
  */
 import type { Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';

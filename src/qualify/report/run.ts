@@ -117,8 +117,8 @@ function workloadLines({ name: stream, workloads }: StreamResult): string[] {
 
 function faultText(fault: FaultOutcome): string {
   const { kind, status, server, links, on, atMs, forMs, roles, changedNothing } = fault;
-  // Replica r1 of a scenario is server n1.
   const subject = kind === 'consumerStepDown' ? (fault.consumer ?? 'of all consumers') : on;
+  // Replica r1 of a scenario is server n1.
   const what =
     `${kind} ${server ?? links?.replaceAll(/\br(?=\d)/g, 'n') ?? subject ?? ''}`.trimEnd();
   const length = forMs === undefined ? '' : ` for ${duration(forMs)}`;

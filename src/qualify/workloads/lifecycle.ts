@@ -84,22 +84,9 @@ class Lifecycle implements Client {
     return assets.flatMap(({ kind, name, states }): Obstacle[] => {
       const isListed = names[kind].includes(name);
       if (states.some((state) => (state !== null) === isListed)) return [];
-      const parts = [`list of ${kind}s`];
-      return isListed
-        ? [
-            {
-              symptom: 'revived',
-              parts,
-              text: `the ${kind} ${name} was deleted, and is still listed`,
-            },
-          ]
-        : [
-            {
-              symptom: 'vanished',
-              parts,
-              text: `the ${kind} ${name} was created, and is not listed`,
-            },
-          ];
+      const what = isListed ? 'deleted, and is still listed' : 'created, and is not listed';
+      const text = `the ${kind} ${name} was ${what}`;
+      return [{ symptom: isListed ? 'revived' : 'vanished', parts: [`list of ${kind}s`], text }];
     });
   }
 

@@ -26,8 +26,7 @@ const RECONNECT_MS = 5_000;
 /** A client that knows other servers tries them long before this many attempts on one. */
 const ATTEMPTS_MAX = 5;
 /** By default, a server keeps its clients this long after its notice. */
-const GRACE_PERIOD_MS = 10_000;
-const LOOK_EVERY_MS = 20;
+const GRACE_PERIOD = { withinMs: 10_000, everyMs: 20 };
 
 interface RollingRestart extends Observed {
   /** The services that lost their server, those that took another, and those that worked there. */
@@ -108,12 +107,8 @@ async function sendAfterNotice(
   on: Injection,
 ): Promise<boolean> {
   const { gate, parts, circumstances } = on;
-  const untilMs = performance.now() + GRACE_PERIOD_MS;
   const until = (isMet: () => boolean | Promise<boolean>): Promise<unknown> =>
-    poll(
-      { withinMs: untilMs - performance.now(), everyMs: LOOK_EVERY_MS },
-      async () => parts.signal.aborted || isMet(),
-    );
+    poll(GRACE_PERIOD, async () => parts.signal.aborted || isMet());
   await until(() => gate.waiting > 0);
   const warned = services.filter(({ proxies }) => proxies.giveNotice(server));
   if (warned.length === 0) return false;
@@ -126,10 +121,11 @@ async function sendAfterNotice(
       .filter(
         ({ service, kind }) => INPUTS.includes(kind) && warned.some(({ name }) => name === service),
       );
-  await until(() => received().length > 0);
   // The stop could take its ack along, and the redelivery would make up for work that was skipped.
-  if (received().length > 0)
-    await until(async () => (await lookForWork(warned, on).catch(seenInError)) === null);
+  await until(
+    async () =>
+      received().length > 0 && (await lookForWork(warned, on).catch(seenInError)) === null,
+  );
   circumstances.afterNotice = received();
   return circumstances.afterNotice.length > 0;
 }
