@@ -13,9 +13,13 @@ async function gap(session: Session, stream: string, count: number): Promise<voi
 const overtaken: KnownCase = {
   id: 'A3',
   title: 'a deleted message, then a mirror of three replicas',
+  note: 'on 2.9.10 the skip takes the place of the first message that still waits: mostly 1, seldom none',
   stream: 'A3M',
   known: {
-    '2.9': { state: '{2,10,8,1}', said: { result: 'different', found: ['missing 1..1'] } },
+    '2.9': async (session) => {
+      const found = (await session.lacking('A3M', 'A3', 10)).map((seq) => `missing ${seq}..${seq}`);
+      return { state: null, said: { result: found.length > 0 ? 'different' : 'identical', found } };
+    },
     '2.14': { state: '{1,10,9,1}', said: { result: 'identical' } },
     '2.15': { state: '{1,10,9,1}', said: { result: 'identical' } },
   },
@@ -24,17 +28,20 @@ const overtaken: KnownCase = {
     await session.fill('A3.a', 10);
     await session.delete('A3', 4);
     await session.mirror('A3M', 'A3', { num_replicas: 3 });
-    await rest('A3M', series === '2.9' ? '{2,10,8,1}' : '{1,10,9,1}');
+    await rest('A3M', series === '2.9' ? /^\{\d+,10,/ : '{1,10,9,1}');
   },
 };
 
 const overtakenTwice: KnownCase = {
   id: 'A3 with two gaps',
   title: '500 messages, 100 to 109 and 300 deleted, then a mirror of three replicas',
-  note: '2.9.10 mostly has {12,500,477,12}; what the second gap costs is a race',
+  note: '2.9.10 mostly has {12,500,477,12}; what each gap costs is a race',
   stream: 'A3WM',
   known: {
-    '2.9': { state: null, said: { result: 'different' } },
+    '2.9': async (session) => {
+      const lacking = await session.lacking('A3WM', 'A3W', 500);
+      return { state: null, said: { result: lacking.length > 0 ? 'different' : 'identical' } };
+    },
     '2.14': { state: '{1,500,489,11}', said: { result: 'identical' } },
     '2.15': { state: '{1,500,489,11}', said: { result: 'identical' } },
   },
@@ -44,7 +51,7 @@ const overtakenTwice: KnownCase = {
     for (let seq = 100; seq <= 109; seq++) await session.delete('A3W', seq);
     await session.delete('A3W', 300);
     await session.mirror('A3WM', 'A3W', { num_replicas: 3 });
-    await rest('A3WM', series === '2.9' ? '{12,500,477,12}' : '{1,500,489,11}');
+    await rest('A3WM', series === '2.9' ? /^\{\d+,500,/ : '{1,500,489,11}');
   },
 };
 

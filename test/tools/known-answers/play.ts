@@ -82,7 +82,8 @@ async function playCase(stage: Stage, played: KnownCase): Promise<Answer> {
     await played.play(stage);
     const states = await distinct(stage, stream);
     const said = await asked(stage, played);
-    const why = deviation(expected, states, said);
+    const right = typeof expected === 'function' ? await expected(stage.session) : expected;
+    const why = deviation(right, states, said);
     return { ...answer, isKnown: why === null, states, said, why, ...ended() };
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
@@ -119,15 +120,17 @@ function deviation(
 async function rest(
   { cluster, session }: Stage,
   stream: string,
-  state: StateText,
+  state: StateText | RegExp,
   withinMs: number,
 ): Promise<void> {
+  const fits = (each: StateText): boolean =>
+    typeof state === 'string' ? each === state : state.test(each);
   const { config } = await session.ask(`STREAM.INFO.${stream}`);
   const { num_replicas: replicas } = config as { readonly num_replicas: number };
   const lastLook = performance.now() + withinMs;
   while (performance.now() < lastLook) {
     const states = [...(await statesOf(cluster, stream)).values()];
-    if (states.length === replicas && states.every((each) => each === state)) return;
+    if (states.length === replicas && states.every(fits)) return;
     await setTimeout(LOOK_EVERY_MS);
   }
 }

@@ -100,6 +100,16 @@ export class Session implements AsyncDisposable {
     for (const seq of seqs) await this.ask(`STREAM.MSG.DELETE.${stream}`, { seq });
   }
 
+  /** The sequences up to `last` whose message the origin has and the mirror has not. */
+  async lacking(mirror: string, origin: string, last: number): Promise<number[]> {
+    const lacking: number[] = [];
+    for (let seq = 1; seq <= last; seq++) {
+      const wanted = await this.#dataAt(origin, seq);
+      if (wanted !== null && wanted !== (await this.#dataAt(mirror, seq))) lacking.push(seq);
+    }
+    return lacking;
+  }
+
   /** Changes these fields of its configuration. */
   async update(stream: string, change: Json): Promise<void> {
     const { config } = await this.ask(`STREAM.INFO.${stream}`);
@@ -124,6 +134,16 @@ export class Session implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#connection.close();
+  }
+
+  async #dataAt(stream: string, seq: number): Promise<string | null> {
+    try {
+      const { message } = await this.ask(`STREAM.MSG.GET.${stream}`, { seq });
+      return (message as { readonly data: string }).data;
+    } catch (error) {
+      if (error instanceof Error && error.message.endsWith('no message found')) return null;
+      throw error;
+    }
   }
 
   async #askOnce(subject: string, body: Json): Promise<Json> {

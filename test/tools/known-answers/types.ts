@@ -37,8 +37,11 @@ export interface Stage {
    * Waits until every replica of a stream holds this, or the time is over; what is there then is
    * looked at later.
    */
-  readonly rest: (stream: string, state: StateText, withinMs?: number) => Promise<void>;
+  readonly rest: (stream: string, state: StateText | RegExp, withinMs?: number) => Promise<void>;
 }
+
+/** Where a race in the server decides the outcome, a plain client reads what is right to say. */
+export type Raced = (session: Session) => Promise<Known>;
 
 export interface KnownCase {
   /** Of the public catalogue where it has one. */
@@ -53,7 +56,7 @@ export interface KnownCase {
   /** It ends processes, so it is played when no other case is. */
   readonly disturbs?: boolean;
   /** By series; a text says why it is not played there. */
-  readonly known: Readonly<Record<Series, Known | string>>;
+  readonly known: Readonly<Record<Series, Known | Raced | string>>;
   /** Makes the streams and waits until they rest. */
   readonly play: (stage: Stage) => Promise<void>;
 }
