@@ -2,6 +2,7 @@
  * Waits for the newest message of each source of a stream. A further message would push on one that
  * the stream holds back, so it is published only if the awaited one can have been removed.
  */
+import { sumOf } from '../base/collections.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
@@ -20,6 +21,7 @@ export class Arrivals {
   readonly #admin: JetStreamAdmin;
   /** By source of which none has arrived: the awaited messages, the newest last. */
   readonly #awaited: Map<TestedStream, Published[]>;
+  readonly #read = new Set<Published | null>();
 
   constructor(stream: TestedStream, admin: JetStreamAdmin) {
     this.#stream = stream;
@@ -31,10 +33,22 @@ export class Arrivals {
     return [...this.#awaited.keys()].map(({ name }) => name);
   }
 
+  /** How many stored messages of the missing sources come after the last one that was read. */
+  get lacking(): number {
+    const counts = [...this.#awaited.keys()].map(({ ledger }) => {
+      const due = ledger.messages.filter(
+        (each) => each.seq !== null && this.#stream.subjectOf(each) !== null,
+      );
+      return due.length - 1 - due.findLastIndex((each) => this.#read.has(each));
+    });
+    return sumOf(counts, (count) => count);
+  }
+
   /** @param held  the stream's messages after `end`, up to `last` */
   async note(held: Copy['held'], last: number): Promise<void> {
     const hasHoles = held.size < last - this.end;
     const arrived = new Set(held.values());
+    for (const each of arrived) this.#read.add(each);
     this.end = last;
     this.backlog += [...arrived].filter((each) => (each?.sentMs ?? 0) < this.#beganMs).length;
     const renewals = [...this.#awaited].map(async ([origin, awaited]) => {

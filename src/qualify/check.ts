@@ -24,7 +24,7 @@ type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 /** The part of every difference from the ledger. */
 export const MESSAGES = 'messages';
 /** The parts of a loss that was not repaired. */
-export const LOST = [MESSAGES, 'permanent'];
+const LOST = [MESSAGES, 'permanent'];
 /** The part of a loss that no replica can make good. */
 const EVERYWHERE = 'every replica';
 
@@ -89,7 +89,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     return own === null ? losses : new Losses(entries, { ...history, periods: own }, copies);
   };
   const whole = new Set(copies.length === 0 ? [] : withoutGaps(expectation));
-  for (const copy of copies) {
+  const shortfalls = copies.map((copy) => {
     const { fates, shortfall } = lossesOn(copy.server).of(copy);
     if (shortfall !== null || fates.includes('lost')) whole.delete(copy.server);
     for (const [at, fate] of fates.entries()) {
@@ -104,11 +104,12 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
         ownSubjectOf(message!, seq),
       );
     }
-    if (shortfall === null) continue;
+    if (shortfall === null) return [];
     const { count: amount, ...range } = shortfall;
     const text = `${copy.server} lost ${counted(amount, 'message')} of ${groupedRange(range)}`;
-    differences.addUnnamed({ symptom: 'lost', amount, parts: LOST, text });
-  }
+    return [{ amount, text }];
+  });
+  for (const each of unnamedLosses(shortfalls).flat()) differences.addUnnamed(each);
   for (const server of whole) {
     const gap = lossesOn(server).gapOf(server);
     if (gap === null) continue;
@@ -179,10 +180,20 @@ function withCopiedMarkers(expectation: Expectation, entries: readonly Placed[])
   };
 }
 
-/** The parts of a loss of which no replica has these messages. */
-export function lostParts({ length }: readonly unknown[]): Pick<Difference, 'parts' | 'amounts'> {
-  if (length === 0) return { parts: LOST };
-  return { parts: [...LOST, EVERYWHERE], amounts: { [EVERYWHERE]: length } };
+/** The parts of a loss of which no replica has this many messages. */
+export function lostParts(count: number): Pick<Difference, 'parts' | 'amounts'> {
+  if (count === 0) return { parts: LOST };
+  return { parts: [...LOST, EVERYWHERE], amounts: { [EVERYWHERE]: count } };
+}
+
+/** For each copy: its losses that only a count shows. As many as all copies lack may be gone for good. */
+export function unnamedLosses(
+  byCopy: readonly (readonly Pick<Difference, 'amount' | 'text'>[])[],
+): Difference[][] {
+  const shared = minOf(byCopy.map((own) => sumOf(own, ({ amount }) => amount)));
+  return byCopy.map((own) =>
+    own.map((each) => ({ symptom: 'lost', ...each, ...lostParts(Math.min(each.amount, shared)) })),
+  );
 }
 
 /** The subject of a workload's message tells which client has lost it. */
@@ -358,7 +369,7 @@ class Differences {
       const text = `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}${shared}`;
       const parts =
         symptom === 'lost'
-          ? lostParts(seqs.filter((seq) => this.nowhere.has(seq)))
+          ? lostParts(seqs.filter((seq) => this.nowhere.has(seq)).length)
           : { parts: [MESSAGES] };
       return { symptom, amount: seqs.length, ...parts, text };
     });

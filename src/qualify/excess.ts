@@ -145,7 +145,16 @@ export function excessIn(
     // The sizes above leave out some headers, so a small excess shows only in its own count.
     if (bytes <= bytesMax || found.some(({ parts }) => parts.includes('max_bytes'))) return found;
     const text = `${server} reports ${counted(bytes - bytesMax, 'byte')} beyond its max_bytes`;
-    return [...found, { symptom: 'lingering', parts: ['reported bytes'], text }];
+    return [
+      ...found,
+      {
+        symptom: 'lingering',
+        amount: 1,
+        parts: ['reported bytes'],
+        amounts: { 'reported bytes': bytes - bytesMax },
+        text,
+      },
+    ];
   });
 }
 

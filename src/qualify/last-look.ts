@@ -3,7 +3,7 @@ import { maxOf, minOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { counted, grouped, listed } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
-import { LOST, type Checked } from './check.js';
+import { unnamedLosses, type Checked } from './check.js';
 import { hasSources, isQueue, limitOf } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Copy } from './losses.js';
@@ -139,7 +139,7 @@ export function setBacks(
     const last = maxOf(latest.map((each) => each.last));
     const text = `${server} went back from ${grouped(before)} to ${grouped(last)} after it was read`;
     const hasFallen = latest.length === REPORTS && last < before;
-    return hasFallen ? [{ symptom: 'behind', ...behindBy(before - last), text }] : [];
+    return hasFallen ? [{ symptom: 'behind', amount: 1, ...behindBy(before - last), text }] : [];
   });
 }
 
@@ -150,14 +150,15 @@ export function lossesSince(
   sightings: Sightings,
   removedMs: Checked['removedMs'],
 ): Obstacle[] {
-  return copies.flatMap(({ server, held }): Obstacle[] => {
+  const losses = copies.map(({ server, held }) => {
     const latest = (sightings.get(server) ?? []).slice(-REPORTS);
     if (latest.filter(({ atMs }) => atMs > readMs).length < REPORTS) return [];
     const { length: required } = [...held.keys()].filter((seq) => removedMs(seq) === Infinity);
     const amount = required - maxOf(latest.map(({ messages }) => messages));
     const text = `${server} lost ${counted(amount, 'message')} after it was read`;
-    return amount > 0 ? [{ symptom: 'lost', amount, parts: LOST, text }] : [];
+    return amount > 0 ? [{ amount, text }] : [];
   });
+  return unnamedLosses(losses).flat();
 }
 
 /**
@@ -174,7 +175,7 @@ function absenceOf(
   const isGone = servers.every((server) => absent.includes(server));
   return [
     isGone
-      ? { symptom: 'vanished', parts: ['every replica'], text }
+      ? { symptom: 'vanished', amount: 1, parts: ['every replica'], text }
       : { symptom: 'behind', amount: absent.length, parts: ['copies'], text },
   ];
 }

@@ -27,6 +27,8 @@ export interface LeftoversOptions {
   readonly read: ReadCopy;
 }
 
+const SPENT = 'spent messages';
+
 export class Leftovers {
   readonly #stream: TestedStream;
   readonly #seen: Seen;
@@ -62,17 +64,14 @@ export class Leftovers {
 
   /** The messages that had outlived `max_age` at the start of this wait. Errors: timeout, originRefused. */
   async findExpired(): Promise<Obstacle | null> {
-    const { monitor, read } = this.#options;
-    for (const [server, seqs] of this.#expired) {
-      const { first = 1 } = monitor.copiesOf(this.#stream.name).get(server) ?? {};
-      const range = { first: Math.max(first, seqs[0] ?? 1), last: seqs.at(-1) ?? 0 };
-      if (range.first > range.last) continue;
-      const now = await read(server, range);
-      const { length: amount } = seqs.filter((seq) => now.has(seq));
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
+    return await onEach([...this.#expired.keys()], async (server) => {
+      const { first = 1 } = copies.get(server) ?? {};
+      const seqs = this.#expired.get(server)!.filter((seq) => seq >= first);
+      const { length: amount } = await this.#stillOn(server, seqs);
       const text = `${server} holds ${counted(amount, 'message')} beyond its max_age`;
-      if (amount > 0) return { symptom: 'lingering', amount, parts: ['max_age'], text };
-    }
-    return null;
+      return { symptom: 'lingering', amount, parts: ['max_age'], text };
+    });
   }
 
   /** Errors: timeout, originRefused. */
@@ -101,37 +100,67 @@ export class Leftovers {
         seq > (this.#cleared.get(server) ?? 0) &&
         clients.some((client) => (client.overdueMs?.(held.get(seq)!) ?? Infinity) < Date.now());
       const seqs = this.#spentIn(held).filter(isOverdue);
-      if (seqs.length === 0) continue;
-      const now = await this.#options.read(server, { first: seqs[0]!, last: seqs.at(-1)! });
-      const seq = seqs.find((each) => now.has(each));
+      const [seq] = await this.#stillOn(server, seqs);
       if (seq !== undefined) {
         const text = `${server} keeps message ${grouped(seq)} long after its time to live`;
-        return { symptom: 'lingering', parts: ['time to live'], isFinal: true, text };
+        return { symptom: 'lingering', ...(await this.#spentOnAll()), isFinal: true, text };
       }
-      this.#cleared.set(server, seqs.at(-1)!);
+      if (seqs.length > 0) this.#cleared.set(server, seqs.at(-1)!);
     }
     return null;
   }
 
+  /** The first overdue message ends the wait, so all that are spent count. */
+  async #spentOnAll(): Promise<Pick<Obstacle, 'amount' | 'parts' | 'amounts'>> {
+    const kept = await Promise.all(
+      // A copy that cannot be read must not hide what another has shown.
+      this.#seen.copies.map(({ server, held }) =>
+        this.#stillOn(server, this.#spentIn(held)).catch(() => []),
+      ),
+    );
+    const counts = kept.map(({ length }) => length);
+    return {
+      amount: sumOf(counts, (count) => count) || 1,
+      parts: ['time to live', SPENT],
+      amounts: { [SPENT]: maxOf([1, ...counts]) },
+    };
+  }
+
+  /** @param seqs  in rising order */
+  async #stillOn(server: string, seqs: readonly number[]): Promise<number[]> {
+    if (seqs.length === 0) return [];
+    const now = await this.#options.read(server, { first: seqs[0]!, last: seqs.at(-1)! });
+    return seqs.filter((seq) => now.has(seq));
+  }
+
   async #kept(): Promise<Obstacle | null> {
-    const seq = await this.#options.admin.firstStored(this.#stream.name, this.#spent);
+    const { admin, monitor } = this.#options;
+    const { name } = this.#stream;
+    const seq = await admin.firstStored(name, this.#spent);
     if (seq === null) return null;
     const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
-    const amount = this.#spent.length - this.#spent.indexOf(seq);
-    return { symptom: 'lingering', amount, parts: ['spent messages'], text };
+    const { held, removedMs } = this.#seen;
+    const required = [...held.keys()].filter((each) => removedMs(each) === Infinity).length;
+    const reported = maxOf([
+      0,
+      ...[...monitor.copiesOf(name).values()].map((each) => each.messages),
+    ]);
+    // The later ones may be gone, which only its count shows.
+    const later = this.#spent.length - this.#spent.indexOf(seq);
+    const amount = Math.max(1, Math.min(later, reported - required));
+    return { symptom: 'lingering', amount, parts: [SPENT], text };
   }
 
   /** The replicas of a copy may differ in their counts, so each one is read. */
   async #keptMarkers(): Promise<Obstacle | null> {
     const { servers, read } = this.#options;
-    for (const server of this.#spent.length === 0 ? [] : servers) {
+    return await onEach(this.#spent.length === 0 ? [] : servers, async (server) => {
       const markers = new Map<number, string>();
       await read(server, { first: this.#spent[0]!, last: this.#spent.at(-1)! }, markers);
       const { length: amount } = this.#spent.filter((seq) => markers.has(seq));
       const text = `${server} keeps ${counted(amount, 'delete marker')} beyond its time`;
-      if (amount > 0) return { symptom: 'lingering', amount, parts: ['markers'], text };
-    }
-    return null;
+      return { symptom: 'lingering', amount, parts: ['markers'], text };
+    });
   }
 
   /**
@@ -199,13 +228,28 @@ export class Leftovers {
   }
 }
 
+/** Adds up what the copies keep. One that cannot be read does not hide what another has shown. */
+async function onEach(
+  servers: readonly string[],
+  find: (server: string) => Promise<Obstacle>,
+): Promise<Obstacle | null> {
+  const looks = await Promise.allSettled(servers.map(find));
+  const found = looks.flatMap((look) =>
+    look.status === 'fulfilled' && look.value.amount > 0 ? look.value : [],
+  );
+  if (found.length > 0) return { ...found[0]!, amount: sumOf(found, ({ amount }) => amount) };
+  const failed = looks.find((look) => look.status === 'rejected');
+  if (failed !== undefined) throw failed.reason;
+  return null;
+}
+
 /** One must not hide another. */
 export function together(found: readonly (Obstacle | null)[]): Obstacle | null {
   const all = found.filter((each) => each !== null);
   if (all.length < 2) return all[0] ?? null;
   return {
     symptom: 'lingering',
-    amount: sumOf(all, ({ amount = 1 }) => amount),
+    amount: sumOf(all, ({ amount }) => amount),
     ...partsOf(all),
     text: all.map(({ text }) => text).join(', and '),
   };

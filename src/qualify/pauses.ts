@@ -35,7 +35,7 @@ export interface PauseRules {
 }
 
 /** What a stream has to go on with, and what it is called if it does not. */
-interface Duty extends Obstacle {
+interface Duty extends Omit<Obstacle, 'amount'> {
   readonly attempts: readonly Due[];
 }
 

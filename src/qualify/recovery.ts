@@ -15,9 +15,9 @@ import { RECORD_BYTES_MAX } from './limits.js';
 import type { Way } from './publisher.js';
 import { Replicas } from './replicas.js';
 import { Room } from './room.js';
-import { StallWatch, THOUSANDTHS, type RecoveryOptions } from './stall-watch.js';
+import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
-import type { Obstacle } from './symptoms.js';
+import { shareOf, type Obstacle } from './symptoms.js';
 import { FINAL_AFTER_MS } from './workloads/consumer.js';
 import type { WorkloadName } from './workloads/list.js';
 import { recorded } from './workloads/load.js';
@@ -104,7 +104,7 @@ export class Recovery {
       const text = `it does not take ${what} (${publisher.lastError})`;
       const obstacle = await this.#watch.unavailable(text, {
         parts: ['limits'],
-        amount: shareOf(sent),
+        amount: shareOf(sent, isUnacknowledged),
       });
       if (refused.isRejected === true && sent.some(({ seq }) => seq !== null))
         partlyTaken.push(obstacle);
@@ -118,11 +118,13 @@ export class Recovery {
 
   /** The sizes that it has taken only without its limits. Any other cause would have outlasted them. */
   get refusedByLimits(): Obstacle[] {
-    return this.#stream.publisher.acceptedSizes
+    const sizes = this.#stream.publisher.acceptedSizes;
+    return sizes
       .filter((size) => this.#refusedSizes.has(size))
       .map((size) => {
         const text = `it took no message of ${counted(size, 'byte')} within its limits`;
-        return { symptom: 'unavailable', parts: ['limits'], text };
+        const amount = shareOf(sizes, (each) => each === size);
+        return { symptom: 'unavailable', amount, parts: ['limits'], text };
       });
   }
 
@@ -139,14 +141,18 @@ export class Recovery {
 
   /** Waits until it takes a sample of its load through each server. */
   async everyEntrance({ connections }: Entrances): Promise<Obstacle | null> {
-    const { publisher } = this.#stream;
+    const { publisher, ledger } = this.#stream;
+    const from = ledger.messages.length;
     const attempt = async (): Promise<Obstacle | null> => {
       for (const [server, connection] of connections) {
         if (
           (await publisher.sample({ sizeMax: this.#sizeMax, entrances: [connection] })) !== null
         ) {
           const text = `it does not take its load through ${server} (${publisher.lastError})`;
-          return await this.#watch.unavailable(text, { parts: ['routes'] });
+          return await this.#watch.unavailable(text, {
+            parts: ['routes'],
+            amount: shareOf(ledger.messages.slice(from), isUnacknowledged),
+          });
         }
         connections.delete(server);
       }
@@ -204,11 +210,15 @@ export class Recovery {
     nextLength: () => number,
   ): Promise<Obstacle | null> {
     const steps = getOrInsert(this.#stream.steps, name, () => []);
+    const from = steps.length;
     const attempt = async (): Promise<Obstacle | null> => {
       for (let left = nextLength(); left > 0; left--) {
         const failure = load ? await recorded(load.step, steps) : null;
         if (failure !== null)
-          return await this.#watch.unavailable(`${name} fails (${failure})`, { parts: [name] });
+          return await this.#watch.unavailable(`${name} fails (${failure})`, {
+            parts: [name],
+            amount: shareOf(steps.slice(from), ({ hasFailed }) => hasFailed),
+          });
       }
       return null;
     };
@@ -275,7 +285,7 @@ export class Recovery {
       const text = `it does not take ${what} (${publisher.lastError})`;
       return await this.#watch.unavailable(text, {
         parts: ['load'],
-        amount: shareOf(ledger.messages.slice(from)),
+        amount: shareOf(ledger.messages.slice(from), isUnacknowledged),
       });
     };
     return this.#watch.until(attempt, () => 0);
@@ -292,7 +302,6 @@ export class Recovery {
   }
 }
 
-/** The thousandths of these messages that were not acknowledged. */
-function shareOf(sent: readonly Published[]): number {
-  return Math.ceil((THOUSANDTHS * sent.filter(({ seq }) => seq === null).length) / sent.length);
+function isUnacknowledged({ seq }: Published): boolean {
+  return seq === null;
 }

@@ -99,7 +99,8 @@ export class Replicas {
       const { missing, end } = arrivals;
       if (missing.length === 0) return this.#replicasAt(end, this.#serversOf(info));
       const text = `it does not get the newest message of ${listed(missing)}`;
-      return { symptom: 'stuck', amount: missing.length, parts: ['sources'], text };
+      const extent = { parts: ['sources', 'messages'], amounts: { messages: arrivals.lacking } };
+      return { symptom: 'stuck', amount: missing.length, ...extent, text };
     };
     // A further message that only pushes on the one before it is no progress.
     const progressOf = (): number =>
@@ -189,7 +190,7 @@ export class Replicas {
     if (obstacle === null || origin === null || state.last_seq >= end) return obstacle;
     const reports = `lag ${reported?.lag ?? 'unknown'} and ${reported?.error ?? 'no error'}`;
     const text = `it stays at ${grouped(state.last_seq)} of ${grouped(end)}, with ${reports}`;
-    return { symptom: 'stuck', ...behindBy(end - state.last_seq), text };
+    return { symptom: 'stuck', amount: 1, ...behindBy(end - state.last_seq), text };
   }
 
   /** Notes the servers once they all have this sequence. Other settings do not keep them from being read. */
@@ -246,7 +247,8 @@ export class Replicas {
     const replicas = this.#stream.revisions.possible.map(replicasOf);
     if (replicas.includes(servers.length)) return null;
     const text = `it has ${counted(servers.length, 'replica')} instead of ${replicas.at(-1)!}`;
-    return { symptom: 'behind', parts: ['num_replicas'], text };
+    const amount = Math.abs(servers.length - replicas.at(-1)!);
+    return { symptom: 'behind', amount, parts: ['num_replicas'], text };
   }
 }
 

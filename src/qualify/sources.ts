@@ -5,7 +5,14 @@
  */
 import { maxOf, pushAll, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { EARLIER, LOST, lostParts, MESSAGES, type Checked, type Difference } from './check.js';
+import {
+  EARLIER,
+  lostParts,
+  unnamedLosses,
+  MESSAGES,
+  type Checked,
+  type Difference,
+} from './check.js';
 import type { Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
@@ -38,7 +45,7 @@ export function checkSources(
   expectation: SourcesExpectation,
   copies: readonly (Copy & Partial<Pick<ReportedCopy, 'before'>>)[],
 ): Checked {
-  const hiddenIn = hiddenLossesOf(expectation);
+  const hidden = unnamedLosses(copies.map(hiddenLossesOf(expectation)));
   const differences: Difference[] = [];
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
   const anywhere = new Set(copies.flatMap(({ held }) => [...held.values()]));
@@ -47,7 +54,7 @@ export function checkSources(
     ...anywhere,
     ...(expectation.hasMarkers ? [] : expectation.strays.values()),
   ]);
-  for (const copy of copies) {
+  for (const [at, copy] of copies.entries()) {
     const { server, held, upTo } = copy;
     const own = new Set(held.values());
     const end = maxOf([0, ...held.keys(), copy.before?.last ?? 0]);
@@ -78,10 +85,10 @@ export function checkSources(
       const [first] = lost.values();
       if (first === undefined) continue;
       const text = `${server} lacks ${counted(lost.size, 'stored message')} of ${name}, the first is ${grouped(first)} there`;
-      const parts = lostParts([...lost.keys()].filter((each) => !anywhere.has(each)));
+      const parts = lostParts([...lost.keys()].filter((each) => !anywhere.has(each)).length);
       differences.push({ symptom: 'lost', amount: lost.size, ...parts, text });
     }
-    if (counts.lost === lostBefore) pushAll(differences, hiddenIn(copy));
+    if (counts.lost === lostBefore) pushAll(differences, hidden[at]!);
     pushAll(differences, wrongIn(copy, copies[0]!));
     for (const source of expectation.sources) pushAll(differences, reorderedIn(copy, source));
   }
@@ -116,7 +123,9 @@ export function checkSources(
 }
 
 /** Finds the losses that a limit would hide in the last reading. */
-function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Difference[] {
+function hiddenLossesOf(
+  expectation: SourcesExpectation,
+): (copy: Copy) => Pick<Difference, 'amount' | 'text'>[] {
   const { sources, periods, subjectOf, sightings, hasMarkers, dueMs } = expectation;
   const all = sources.flatMap(({ selected }) => selected);
   const counts = new SourceCounts(all, periods, subjectOf);
@@ -141,12 +150,7 @@ function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Differ
     return losses
       .filter(([amount]) => amount > 0)
       .map(([amount, which]) => {
-        return {
-          symptom: 'lost',
-          amount,
-          parts: LOST,
-          text: `${server} lost ${counted(amount, 'message')} ${which}`,
-        };
+        return { amount, text: `${server} lost ${counted(amount, 'message')} ${which}` };
       });
   };
 }

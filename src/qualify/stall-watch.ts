@@ -9,7 +9,7 @@ import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import type { StallLimits } from './plan.js';
 import type { TestedStream } from './stream.js';
-import type { Obstacle } from './symptoms.js';
+import { THOUSANDTHS, type Obstacle } from './symptoms.js';
 
 export interface RecoveryOptions {
   readonly admin: JetStreamAdmin;
@@ -19,9 +19,6 @@ export interface RecoveryOptions {
   /** Called with what a stream is waiting for; null: that wait is over. */
   readonly onWait?: (stream: string, seen: string | null) => void;
 }
-
-/** The amount of a refused load is its share. All of it has this many parts. */
-export const THOUSANDTHS = 1_000;
 
 export class StallWatch {
   readonly #stream: TestedStream;
@@ -53,6 +50,7 @@ export class StallWatch {
     const last = grouped(monitor.furthest(name).last);
     return {
       symptom: 'vanished',
+      amount: 1,
       parts: ['every replica'],
       text: `no server has it; it had reached ${last}`,
     };

@@ -14,7 +14,7 @@ export interface SymptomResult {
   readonly consumer: string | null;
   /** The workload that has found it. */
   readonly workload?: string;
-  /** Messages, summed over the copies. For `behind` and `outdated`: replicas. For a pause: seconds. Otherwise 1. */
+  /** Messages, summed over the copies. For `behind` and `outdated`: replicas. For a pause: seconds. For `unavailable`: thousandths. */
   readonly amount: number;
   /** What exactly fails, where the symptom can be slight or grave. */
   readonly parts?: readonly string[];
@@ -121,7 +121,7 @@ function amountsOf(group: readonly SymptomResult[]): Record<string, number> {
 }
 
 export function symptomOf(obstacle: Obstacle): SymptomResult {
-  const { symptom, text, amount = 1, consumer = null, workload, parts } = obstacle;
+  const { symptom, text, amount, consumer = null, workload, parts } = obstacle;
   const amounts = {
     ...Object.fromEntries(parts.map((part) => [part, amount])),
     ...obstacle.amounts,

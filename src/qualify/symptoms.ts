@@ -28,8 +28,8 @@ export type Symptom = keyof typeof VERDICTS;
 /** What keeps a stream from passing. */
 export interface Obstacle {
   readonly symptom: Symptom;
-  /** How many messages or replicas it concerns. Default: one. */
-  readonly amount?: number;
+  /** How many messages or replicas it concerns, or the `shareOf` what fails. A comparison weighs it. */
+  readonly amount: number;
   /** The consumer that it concerns. Default: the stream itself. */
   readonly consumer?: string;
   /** The workload that has found it. */
@@ -45,7 +45,7 @@ export interface Obstacle {
 
 /** The parts of obstacles that are reported as one, each with its own amount. */
 export function partsOf(all: readonly Obstacle[]): Required<Pick<Obstacle, 'parts' | 'amounts'>> {
-  const each = all.flatMap(({ parts, amount = 1, amounts }) =>
+  const each = all.flatMap(({ parts, amount, amounts }) =>
     parts.map((part) => [part, amounts?.[part] ?? amount] as const),
   );
   const amounts = Object.fromEntries(each.sort(([, one], [, other]) => one - other));
@@ -58,6 +58,17 @@ export function countedParts(
 ): Required<Pick<Obstacle, 'parts' | 'amounts'>> {
   const counts = countsBy(names, (name) => name);
   return { parts: [...counts.keys()], amounts: Object.fromEntries(counts) };
+}
+
+/** The amount of a failure of all attempts. */
+export const THOUSANDTHS = 1_000;
+
+/** The thousandths of these attempts that have failed; at least one. */
+export function shareOf<Attempt>(
+  attempts: readonly Attempt[],
+  hasFailed: (attempt: Attempt) => boolean,
+): number {
+  return Math.ceil((THOUSANDTHS * attempts.filter(hasFailed).length) / attempts.length) || 1;
 }
 
 /** The extent of a copy that lacks this many sequences at its end. */

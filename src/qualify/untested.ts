@@ -151,12 +151,22 @@ export function untestedOf(
 export function untestedByAll(runs: Iterable<Untested>): Untested {
   const common = new Map<string, readonly string[]>();
   for (const run of runs) {
-    for (const [stream, topics] of run) {
+    for (const [stream, own] of run) {
+      // A run that has not read a stream has not made its later checks either.
+      const topics = own.includes(SKIPPABLE.content) ? [...own, SKIPPABLE.afterStall] : own;
       const open = (common.get(stream) ?? topics).filter(
         (each) => topics.includes(each) || isNeverTested(each),
       );
       common.set(stream, [...new Set([...open, ...topics.filter(isNeverTested)])]);
     }
+  }
+  for (const [stream, topics] of common) {
+    const isImplied = (each: string): boolean =>
+      each === SKIPPABLE.afterStall && topics.includes(SKIPPABLE.content);
+    common.set(
+      stream,
+      topics.filter((each) => !isImplied(each)),
+    );
   }
   return common;
 }

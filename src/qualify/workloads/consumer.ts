@@ -17,7 +17,7 @@ import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, type Published } from '../ledger.js';
-import { countedParts, type Obstacle } from '../symptoms.js';
+import { countedParts, shareOf, THOUSANDTHS, type Obstacle } from '../symptoms.js';
 import {
   DELIVERIES_UNREACHED,
   selects,
@@ -305,14 +305,17 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   async #open(held: Seen['held'], info: Json): Promise<Obstacle | null> {
-    const { mark, disturbances } = this.#context;
+    const { mark, disturbances, ledger } = this.#context;
     const owed = await this.#owed(held, info);
     if (owed !== null) return owed;
     if (this.#deliveries.newest.sentMs < disturbances.overMs) {
       // A limit has removed all that it owed, so it gets new messages.
       await mark();
       const text = `${this.#title} has delivered nothing since the faults`;
-      return { symptom: 'undelivered', parts: ['deliveries'], text };
+      const { length: amount } = ledger.messages.filter(
+        (each) => each.sentMs >= disturbances.overMs && this.selects(each),
+      );
+      return { symptom: 'undelivered', amount: amount || 1, parts: ['deliveries'], text };
     }
     return this.#unfinished(info);
   }
@@ -330,7 +333,9 @@ export class TestedConsumer implements Client, Changeable {
         ? 'only some acknowledgements since the faults'
         : 'no acknowledgement of its latest first deliveries';
       const text = `${this.#title} has confirmed ${which}`;
-      return { symptom: 'unavailable', parts: ['acknowledgements'], text };
+      const acks = this.#deliveries.acks.filter(({ atMs }) => atMs >= disturbances.overMs);
+      const amount = hasAny ? shareOf(acks, ({ hasFailed }) => hasFailed) : THOUSANDTHS;
+      return { symptom: 'unavailable', amount, parts: ['acknowledgements'], text };
     }
     return null;
   }
@@ -338,10 +343,9 @@ export class TestedConsumer implements Client, Changeable {
   /** What its replicas lack. Their states can be compared only when it has no work left. */
   async #replicas(info: Json): Promise<Obstacle[]> {
     const isIdle = this.#unfinished(info) === null;
-    const state =
-      (await this.#behind(info)) ??
-      (isIdle ? ((await this.#forgetful()) ?? (await this.#ahead())) : null);
-    return [state, await this.#outdated()].filter((each) => each !== null);
+    const behind = await this.#behind(info);
+    const states = behind === null && isIdle ? [await this.#forgetful(), await this.#ahead()] : [];
+    return [behind, ...states, await this.#outdated()].filter((each) => each !== null);
   }
 
   /** Null: it has no work left. */
@@ -401,16 +405,13 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   async #forgetful(): Promise<Obstacle | null> {
-    const { inventory, stream, mayLackMessages } = this.#context;
+    const { inventory, mayLackMessages } = this.#context;
     if (!inventory.hasFollowerStates) return null;
     // A leader drops a message that is removed or used up, and does not tell its followers.
     const mayDrop = mayLackMessages() || this.#limitsDeliveries;
-    const servers = [...(await inventory.infosOf(stream, this.name))].flatMap(([server, info]) =>
-      this.#deliveries.isUnknownTo(stateOf(info), mayDrop) ? server : [],
+    return await this.#astray('acknowledgements', 'lacks confirmed acknowledgements', (state) =>
+      this.#deliveries.unknownTo(state, mayDrop),
     );
-    if (servers.length === 0) return null;
-    const text = `${this.#title} lacks confirmed acknowledgements on ${listed(servers)}`;
-    return { symptom: 'behind', amount: servers.length, parts: ['acknowledgements'], text };
   }
 
   /** As the leader, such a replica would skip the next messages. */
@@ -418,36 +419,57 @@ export class TestedConsumer implements Client, Changeable {
     const { inventory, stream } = this.#context;
     const copies = [...(await inventory.infosOf(stream, null)).values()];
     const last = maxOf(copies.map((copy) => numberOf(objectOf(copy['state'])['last_seq'])));
-    const servers = [...(await inventory.infosOf(stream, this.name))].flatMap(([server, info]) =>
-      stateOf(info).lastSeq > last ? server : [],
-    );
-    if (servers.length === 0) return null;
-    const text = `${this.#title} is beyond the last message of its stream on ${listed(servers)}`;
-    return { symptom: 'behind', amount: servers.length, parts: ['position'], text };
+    const what = 'is beyond the last message of its stream';
+    return await this.#astray('position', what, ({ lastSeq }) => lastSeq - last);
+  }
+
+  /** The replicas whose state is wrong. @param errorOf  by how many messages */
+  async #astray(
+    part: string,
+    what: string,
+    errorOf: (state: ReplicaState) => number,
+  ): Promise<Obstacle | null> {
+    const { inventory, stream } = this.#context;
+    const wrong = [...(await inventory.infosOf(stream, this.name))]
+      .map(([server, info]) => ({ server, error: errorOf(stateOf(info)) }))
+      .filter(({ error }) => error > 0);
+    if (wrong.length === 0) return null;
+    const text = `${this.#title} ${what} on ${listed(wrong.map(({ server }) => server))}`;
+    const amounts = { [part]: sumOf(wrong, ({ error }) => error) };
+    return { symptom: 'behind', amount: wrong.length, parts: [part], amounts, text };
   }
 
   async #outdated(): Promise<Obstacle | null> {
     const { inventory, stream } = this.#context;
     const wanted = wantedSettings(this.sent, this.answer);
-    for (const [server, config] of await inventory.copiesOf(stream, this.name)) {
+    const wrong = [...(await inventory.copiesOf(stream, this.name))].flatMap(([server, config]) => {
       const [keys = []] = this.#changes
         .map((changes) => changedSettings(config, { ...wanted, ...changes }, this.sent))
         .sort((one, other) => one.length - other.length);
-      const text = `${this.#title} has other settings on ${server}: ${listed(keys.map(plain))}`;
-      if (keys.length > 0) return { symptom: 'outdated', parts: keys.map(plain), text };
-    }
-    return null;
+      return keys.length === 0 ? [] : { server, keys };
+    });
+    if (wrong.length === 0) return null;
+    const extent = countedParts(wrong.flatMap(({ keys }) => keys.map(plain)));
+    const where = listed(wrong.map(({ server }) => server));
+    const text = `${this.#title} has other settings on ${where}: ${listed(extent.parts)}`;
+    return { symptom: 'outdated', amount: wrong.length, ...extent, text };
   }
 
   #failure(error: unknown): Obstacle {
     if (apiErrorOf(error) === API_ERROR.consumerNotFound)
       return {
         symptom: 'vanished',
+        amount: 1,
         parts: ['every replica'],
         text: `${this.#title} does not exist`,
       };
     const text = `${this.#title} does not answer (${toErrorData(error).message})`;
-    return { symptom: 'unavailable', parts: ['acknowledgements', 'requests'], text };
+    return {
+      symptom: 'unavailable',
+      amount: THOUSANDTHS,
+      parts: ['acknowledgements', 'requests'],
+      text,
+    };
   }
 }
 

@@ -79,8 +79,6 @@ export class Deliveries {
   readonly #echoes: { readonly seq: number; readonly atMs: number }[] = [];
   readonly #keepsSequences: boolean;
   readonly #hasFlowControl: boolean;
-  /** The highest sequence whose acknowledgement was confirmed. */
-  #confirmedSeq = 0;
 
   /**
    * @param keepsSequences  whether its stream stores a message under the acknowledged sequence
@@ -162,7 +160,6 @@ export class Deliveries {
       for (const each of fate.acks)
         if (each.atMs <= sentMs && each.atMs >= sentMs - TOGETHER_MS) each.hasFailed = false;
       if (fate.confirmations.push({ sentMs, atMs }) === 1) this.confirmed++;
-      this.#confirmedSeq = Math.max(this.#confirmedSeq, minOf(fate.seqs));
     };
   }
 
@@ -180,17 +177,17 @@ export class Deliveries {
   }
 
   /**
-   * Whether a replica of an idle consumer lacks an acknowledgement. As the leader, it would deliver
-   * that message again.
+   * How many acknowledgements a replica of an idle consumer lacks. As the leader, it would deliver
+   * those messages again.
    *
    * @param mayDrop  unconfirmed messages and deliveries that never arrived may stay open
    */
-  isUnknownTo(
-    { lastSeq, lastDeliverySeq, unacknowledged }: ReplicaState,
-    mayDrop: boolean,
-  ): boolean {
+  unknownTo({ lastSeq, lastDeliverySeq, unacknowledged }: ReplicaState, mayDrop: boolean): number {
     const open = this.messages - this.confirmed + Math.max(0, lastDeliverySeq - this.total);
-    return unacknowledged > (mayDrop ? open : 0) || lastSeq < this.#confirmedSeq;
+    const later = [...this.#fates.values()].filter(
+      ({ confirmations, seqs }) => confirmations.length > 0 && minOf(seqs) > lastSeq,
+    );
+    return Math.max(0, unacknowledged - (mayDrop ? open : 0)) + later.length;
   }
 
   /** When it came last. 0: never. */

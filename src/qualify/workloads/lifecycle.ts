@@ -86,7 +86,14 @@ class Lifecycle implements Client {
       if (states.some((state) => (state !== null) === isListed)) return [];
       const what = isListed ? 'deleted, and is still listed' : 'created, and is not listed';
       const text = `the ${kind} ${name} was ${what}`;
-      return [{ symptom: isListed ? 'revived' : 'vanished', parts: [`list of ${kind}s`], text }];
+      return [
+        {
+          symptom: isListed ? 'revived' : 'vanished',
+          amount: 1,
+          parts: [`list of ${kind}s`],
+          text,
+        },
+      ];
     });
   }
 
@@ -219,11 +226,18 @@ function obstaclesOf(
   }
   if (new Set(Array.from(copies.values(), (config) => config['description'])).size > 1)
     return [
-      { symptom: 'outdated', parts, text: `the replicas of ${title} have different settings` },
+      {
+        symptom: 'outdated',
+        amount: 1,
+        parts,
+        text: `the replicas of ${title} have different settings`,
+      },
     ];
   if (states.includes(null) || copies.size >= replicas) return [];
   if (copies.size === 0)
-    return [{ symptom: 'vanished', parts, text: `${title} was created, and no server has it` }];
+    return [
+      { symptom: 'vanished', amount: 1, parts, text: `${title} was created, and no server has it` },
+    ];
   const text = `${title} is only on ${listed([...copies.keys()])}`;
   return [{ symptom: 'behind', amount: replicas - copies.size, parts, text }];
 }

@@ -3,12 +3,10 @@ import { headers, type Msg } from 'nats';
 import { describe, expect, it, vi } from 'vitest';
 import { LockstepError } from '../../../src/base/errors.js';
 import type { Json } from '../../../src/base/json.js';
-import { createPrng } from '../../../src/base/prng.js';
 import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
 import { Arrivals } from '../../../src/qualify/arrivals.js';
 import { changedKeys } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
-import { Inventory } from '../../../src/qualify/inventory.js';
 import { MARKER_HEADER, type Published } from '../../../src/qualify/ledger.js';
 import { Leftovers, type ReadCopy } from '../../../src/qualify/leftovers.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
@@ -21,88 +19,9 @@ import { Deliveries } from '../../../src/qualify/workloads/deliveries.js';
 import type { WorkloadName } from '../../../src/qualify/workloads/list.js';
 import type { Seen } from '../../../src/qualify/workloads/workload.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
+import { afterFaults, EMPTY, NOTHING, SHARED } from '../../support/after-faults.js';
 
-const DEFAULTS = { duplicate_window: 120e9, deny_purge: false, max_consumers: -1, of_today: 1 };
-
-const SHARED = {
-  prng: createPrng(1),
-  inventory: new Inventory([]),
-  disturbances: new Disturbances(),
-};
-SHARED.disturbances.overMs = 1;
-
-const EMPTY = { messages: 0, bytes: 0, first_seq: 0, last_seq: 0 };
 const PER_SUBJECT = { discard: 'new', discard_new_per_subject: true, max_msgs_per_subject: 5 };
-const NOTHING = {
-  found: new Map(),
-  held: new Map(),
-  copies: [],
-  removedMs: () => 0,
-  seqOf: ({ seq }: { seq: number | null }) => seq,
-  isAcknowledged: () => false,
-} as unknown as Seen;
-
-interface Tested {
-  readonly stream: TestedStream;
-  readonly recovery: Recovery;
-  readonly monitor: ClusterMonitor;
-  readonly admin: JetStreamAdmin;
-}
-
-interface Setting {
-  readonly stallAtMostMs?: number;
-  readonly disturbances?: Disturbances;
-  readonly workloads?: WorkloadName[];
-  readonly consumer?: Json;
-  /** The stream that it copies. */
-  readonly origin?: TestedStream;
-}
-
-/** @param damage  what the faults do to the configuration */
-async function afterFaults(own: Json, damage: Json = {}, setting: Setting = {}): Promise<Tested> {
-  const { stallAtMostMs = 0, disturbances = SHARED.disturbances, workloads = [], origin } = setting;
-  const name = origin === undefined ? 'S' : 'COPY';
-  const consumers = [{ config: { durable_name: 'books', ...setting.consumer } }];
-  const streams = [{ config: { name, ...own }, consumers, workloads }];
-  const plan = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams.at(-1);
-  let config: Json = {};
-  const store = (sent: Json): Promise<Json> =>
-    Promise.resolve({ config: (config = { ...DEFAULTS, ...sent }) });
-  const admin = {
-    createStream: store,
-    updateStream: store,
-    streamInfo: () => Promise.resolve({ config, state: EMPTY, created: new Date(0).toISOString() }),
-    createDurable: (_: string, sent: Json) => Promise.resolve({ config: sent }),
-    firstStored: () => Promise.resolve(null),
-    messageAt: () => Promise.resolve(null),
-    consumerInfo: () => Promise.resolve({}),
-  } as unknown as JetStreamAdmin;
-  const monitor = {
-    lateMs: 0,
-    leaderOf: () => 'n1',
-    answering: ['n1'],
-    copiesOf: () => new Map([['n1', { config, last: 0 }]]),
-    furthest: () => ({ last: 0 }),
-  } as unknown as ClusterMonitor;
-  const { signal } = new AbortController();
-  const stream = new TestedStream({
-    plan: plan!,
-    position: 0,
-    origins: origin === undefined ? [] : [origin],
-    admin,
-    ...SHARED,
-    disturbances,
-  });
-  await stream.create(signal);
-  config = JSON.parse(JSON.stringify({ ...config, ...damage })) as Json;
-  const options = {
-    admin,
-    monitor,
-    stallAtMostMs: { copies: stallAtMostMs, others: stallAtMostMs },
-    signal,
-  };
-  return { stream, recovery: new Recovery(stream, options), monitor, admin };
-}
 
 it.concurrent.each<[Json, Json, string | undefined]>([
   [{}, { max_msg_size: 20 }, 'outdated'],
@@ -1059,7 +978,13 @@ it('a message that the leader keeps does not hide those that a follower keeps', 
 
 it('a clean-up that gets no response does not hide what has outlived max_age', async () => {
   const { recovery } = await afterFaults({});
-  const expired = { symptom: 'lingering', parts: ['max_age'], isFinal: true, text: 'old' } as const;
+  const expired = {
+    symptom: 'lingering',
+    amount: 1,
+    parts: ['max_age'],
+    isFinal: true,
+    text: 'old',
+  } as const;
   vi.spyOn(Leftovers.prototype, 'findExpired').mockResolvedValueOnce(expired);
   vi.spyOn(Leftovers.prototype, 'find').mockRejectedValue(new LockstepError('timeout', 'late'));
   recovery.replicas.servers = ['n1'];

@@ -4,7 +4,12 @@ import { missesOf, withCoverage } from '../../../src/qualify/coverage.js';
 import type { FaultOutcome } from '../../../src/qualify/faults.js';
 import type { StreamResult } from '../../../src/qualify/stream-result.js';
 import { planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
-import { untestedByAll, untestedOf, untestedTexts } from '../../../src/qualify/untested.js';
+import {
+  SKIPPABLE,
+  untestedByAll,
+  untestedOf,
+  untestedTexts,
+} from '../../../src/qualify/untested.js';
 import type { Untested } from '../../../src/qualify/untested.js';
 
 const A = { config: { name: 'A', num_replicas: 3 } };
@@ -192,6 +197,13 @@ describe('not tested', () => {
     const runs = [republishing, A].map((stream) => untested([stream], []));
     for (const order of [runs, runs.toReversed()])
       expect(untestedByAll(order).get('A')).toContain('republished messages');
+  });
+
+  it('by several runs includes the checks that each left out for another reason', () => {
+    const runs = [SKIPPABLE.content, SKIPPABLE.afterStall].map((each) => new Map([['A', [each]]]));
+    for (const order of [runs, runs.toReversed()])
+      expect(untestedByAll(order).get('A')).toEqual([SKIPPABLE.afterStall]);
+    expect(untestedByAll([runs[0]!, runs[0]!]).get('A')).toEqual([SKIPPABLE.content]);
   });
 
   it('by several runs is what none of them tested', () => {

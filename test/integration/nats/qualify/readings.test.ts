@@ -42,7 +42,12 @@ onServers('the readings of a stream', () => {
       Object.assign(this, { identify: misread(this) });
       return false;
     });
-    const failure = { symptom: 'unavailable', parts: ['batches'], text: 'batches fails' } as const;
+    const failure = {
+      symptom: 'unavailable',
+      amount: 1,
+      parts: ['batches'],
+      text: 'batches fails',
+    } as const;
     vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
     const streams = [
       { name: 'LIFTED', max_msg_size: 1_024 },
@@ -167,10 +172,16 @@ onServers('the readings of a stream', () => {
   });
 
   it('end with the last checks, also after a symptom', async () => {
-    const failure = { symptom: 'unavailable', parts: ['batches'], text: 'batches fails' } as const;
+    const failure = {
+      symptom: 'unavailable',
+      amount: 1,
+      parts: ['batches'],
+      text: 'batches fails',
+    } as const;
     vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
     vi.spyOn(Replicas.prototype, 'expire').mockResolvedValue({
       symptom: 'lingering',
+      amount: 1,
       parts: ['max_age'],
       text: 'old',
     });
@@ -212,7 +223,13 @@ onServers('the readings of a stream', () => {
 
   it('keep what a workload has found before a limit was lifted', async () => {
     const update = vi.spyOn(TestedStream.prototype, 'update');
-    const torn = { symptom: 'torn', parts: ['batches'], isFinal: true, text: 'torn' } as const;
+    const torn = {
+      symptom: 'torn',
+      amount: 1,
+      parts: ['batches'],
+      isFinal: true,
+      text: 'torn',
+    } as const;
     vi.spyOn(Recovery.prototype, 'proofs').mockImplementation((_, clients = []) =>
       Promise.resolve(clients.length > 0 && update.mock.calls.length === 0 ? [torn] : []),
     );
@@ -291,7 +308,12 @@ onServers('the readings of a stream', () => {
   ])('show an excess only once, with a max_age of %i s: %s', async (seconds, symptom) => {
     const read = vi.spyOn(StreamCopies.prototype, 'read');
     read.mockImplementationOnce(async function (this: StreamCopies, origin) {
-      const excess = { symptom: 'lingering', parts: ['max_msgs'], text: 'too many' } as const;
+      const excess = {
+        symptom: 'lingering',
+        amount: 1,
+        parts: ['max_msgs'],
+        text: 'too many',
+      } as const;
       return { ...(await this.read(origin)), flaws: [excess] };
     });
     const streams = [{ config: { name: 'S', max_age: seconds * 1e9 } }];
@@ -317,7 +339,12 @@ onServers('the readings of a stream', () => {
   });
 
   it('end with the expiry of a stream with sources too', async () => {
-    const kept = { symptom: 'lingering', parts: ['max_age'], text: 'it keeps some' } as const;
+    const kept = {
+      symptom: 'lingering',
+      amount: 1,
+      parts: ['max_age'],
+      text: 'it keeps some',
+    } as const;
     vi.spyOn(Replicas.prototype, 'expire').mockResolvedValueOnce(null).mockResolvedValue(kept);
     const streams = [{ name: 'S' }, { name: 'ALL', sources: [{ name: 'S' }] }];
     const { summary } = await runHarmed({

@@ -191,6 +191,6 @@ it.each([
   'if messages can be dropped (%s), a follower lacks an ack after a lost delivery: %s',
   (mayDrop, lacks) => {
     const state = { lastSeq: 1, lastDeliverySeq: 2, unacknowledged: 1 };
-    expect(confirmed().isUnknownTo(state, mayDrop)).toBe(lacks);
+    expect(confirmed().unknownTo(state, mayDrop)).toBe(Number(lacks));
   },
 );
