@@ -8,6 +8,12 @@ import type { NatsConnectionImpl } from 'nats/lib/nats-base-client/nats.js';
 
 type Client = NatsConnection & Pick<NatsConnectionImpl, 'options' | 'protocol'>;
 
+interface Transport {
+  readonly socket?: Socket;
+  /** Once it is set, the end of the socket starts no reconnect. */
+  done: boolean;
+}
+
 export class ClientInsides {
   readonly #client: Client;
 
@@ -52,8 +58,26 @@ export class ClientInsides {
     known.push(known.shift()!);
   }
 
+  /**
+   * Makes each attempt to connect end the one before it. The client leaves that socket open if the attempt
+   * took too long. When the server later closes it, the client connects again beside its working socket,
+   * and feeds both into one parser. Messages then come twice or garbled.
+   */
+  keepOneSocket(): void {
+    const protocol = this.#client.protocol as unknown as { prepare(): unknown };
+    const prepare = protocol.prepare.bind(protocol);
+    protocol.prepare = () => {
+      this.#transport.done = true;
+      this.drop();
+      return prepare();
+    };
+  }
+
   get #socket(): Socket | undefined {
-    const { transport } = this.#client.protocol;
-    return (transport as unknown as { readonly socket?: Socket }).socket;
+    return this.#transport.socket;
+  }
+
+  get #transport(): Transport {
+    return this.#client.protocol.transport as unknown as Transport;
   }
 }

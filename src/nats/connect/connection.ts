@@ -60,7 +60,9 @@ async function firstToAnswer(
       const one = { servers: [server], ignoreClusterUpdates: true };
       const connection = await connect({ ...options, ...one, ...tlsNameOf(server, options) });
       const others = servers.filter((other) => other !== server);
-      new ClientInsides(connection).widen(others, settings.isFixed !== true);
+      const insides = new ClientInsides(connection);
+      insides.keepOneSocket();
+      insides.widen(others, settings.isFixed !== true);
       return connection;
     } catch (error) {
       const refusal = refusalOf(error, { ...settings, servers });

@@ -72,6 +72,24 @@ describe('a failed connection leaves no socket open', () => {
     expect(await closed(socket)).toBe('closed');
   });
 
+  it('a frozen server, to which it connects again and again', async () => {
+    const { port, accepted } = await listening();
+    const greet = (socket: Socket): Socket => {
+      socket.on('data', (data) => data.includes('PING') && socket.write('PONG\r\n'));
+      socket.write(HELLO);
+      return socket;
+    };
+    const opening = openConnection(settingsFor(`nats://127.0.0.1:${port}`, { timeoutMs: 2_000 }));
+    const first = greet(await accepted());
+    const connection = await opening;
+    first.destroy();
+    // If this one outlived its attempt, its end would start a reconnect beside the next socket.
+    const unanswered = await accepted();
+    greet(await accepted());
+    expect(await closed(unanswered)).toBe('closed');
+    await connection.close();
+  });
+
   it('closed while it reconnects', async () => {
     const { port, accepted } = await listening();
     const settings = settingsFor(`nats://127.0.0.1:${port}`, { timeoutMs: 60_000 });
