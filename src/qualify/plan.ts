@@ -252,7 +252,13 @@ function planStream(
   const stored = inputs.length === 0 ? storedIn(stream) : copied;
   const idle = consumers.findIndex((each) => !stored.some((subject) => selects(each, subject)));
   if (idle !== -1) throw unselected(`${where}.consumers[${idle}]`, (inputs[0] ?? config).name);
-  return { where, config, consumers, load: inputs.length === 0 ? loadIn(stream) : null };
+  const isUnused = (filter: string): boolean => !stored.some((subject) => matches(filter, subject));
+  const filtered = consumers.map((each) =>
+    filtersOf(each).some(isUnused)
+      ? { ...each, untested: [...each.untested, 'filter_subjects'] }
+      : each,
+  );
+  return { where, config, consumers: filtered, load: inputs.length === 0 ? loadIn(stream) : null };
 }
 
 function checkOrigins(where: string, config: Json, origins: readonly StreamConfig[]): void {

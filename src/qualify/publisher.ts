@@ -229,7 +229,10 @@ export class Publisher {
     const nth = this.#published++;
     const subject = this.#prng.pick('subject', subjects);
     if (wildcards.length === 0 || !(wantsUnique || nth % UNIQUE_EVERY === 0)) return subject;
-    return filled(this.#prng.pick('wildcard', wildcards), `once${nth}`, true);
+    // It begins like a subject of the load, and every second one goes deeper where a `>` allows that.
+    const pattern = this.#prng.pick('wildcard', wildcards);
+    const deeper = pattern.endsWith('>') && nth % 2 === 1 ? '.x' : '';
+    return filled(pattern, `a-once${nth}`, true) + deeper;
   }
 
   /** Publishes a small message for a workload. */

@@ -205,6 +205,7 @@ export class StreamJudge {
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#pauses(checked),
+      ...this.#disorders(seen?.held.keys() ?? []),
     ]);
     pushAll(
       this.#obstacles,
@@ -272,6 +273,18 @@ export class StreamJudge {
     const reasons = mergedReasons(this.#earlier, [undecided(text)]);
     const result = this.#result(decide(reasons, []), reasons, null);
     return { result, reasons, works: false, isSound: false, lastLook: () => Promise.resolve([]) };
+  }
+
+  /** A copy that forgets can store other messages under the same sequences. */
+  #disorders(held: Iterable<number>): Obstacle[] {
+    const { watch, mayForget } = this.stream;
+    const { isUpset } = this.#options.disturbances;
+    const mayRenumber = (fromMs: number): boolean =>
+      hasSources(this.stream.config) && mayForget(fromMs, Infinity);
+    return watch.order.obstacles(
+      held,
+      (fromMs, untilMs) => isUpset(fromMs, untilMs) || mayRenumber(fromMs),
+    );
   }
 
   #pauses({ removedMs }: Checked): Obstacle[] {

@@ -275,7 +275,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
   for (const each of workloads) left.delete(WORKLOADS[each]);
   return [
     unread > 0 ? counted(unread, 'real consumer') : consumers.length === 0 && 'consumers',
-    ...consumers.flatMap(({ replaced }) => replaced.map((key) => `${CONSUMER_KEY}${key}`)),
+    ...consumers.flatMap(({ untested }) => untested.map((key) => `${CONSUMER_KEY}${key}`)),
     described.retention !== 'limits' &&
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,

@@ -16,6 +16,7 @@ import { replicasOf } from './config.js';
 import { foundInDelivery, foundInStore } from './ledger.js';
 import type { Identify, Ledger, Published } from './ledger.js';
 import type { Report, Sighting, Watched } from './sightings.js';
+import { TailOrder, type Tailed } from './tail-order.js';
 
 /** A wider range of sequences is not asked for in detail. */
 const RANGE_MAX = 50_000;
@@ -35,6 +36,7 @@ export class StreamWatch implements Watched {
   readonly held = new Set<number>();
   readonly holes = new Map<string, Map<number, number>>();
   readonly strays = new Map<number, Published | null>();
+  readonly order = new TailOrder();
   /** By server that is outside the stream's group: the report of the fullest copy. */
   readonly #outside = new Map<string, Report>();
   readonly #options: WatchOptions;
@@ -84,7 +86,11 @@ export class StreamWatch implements Watched {
   /** Reads from this sequence on. Resolves after the signal. */
   tail(reader: JetStreamAdmin, from: number, signal: AbortSignal): Promise<void> {
     const { name: stream, identify } = this.#options;
-    const take = (received: Received): void => {
+    let before: Tailed;
+    const take = (received: Received, follows: boolean): void => {
+      const own = { seq: received.seq, atMs: Date.now() };
+      if (follows) this.order.note(before, own);
+      before = own;
       const message = identify(foundInDelivery(received));
       this.#note(received.seq, message);
       if (message) this.held.add(received.seq);

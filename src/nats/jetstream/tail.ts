@@ -12,27 +12,36 @@ const HEARTBEAT_MS = 1_000;
 const SILENCE_MS = 3_000;
 const INACTIVE_MS = 5_000;
 
-/** Resolves after the signal. */
+/**
+ * Resolves after the signal.
+ *
+ * @param onMessage  `follows`: the message before it had the same consumer, and the delivery number before its own
+ */
 export async function tailUntil(
   admin: JetStreamAdmin,
   { stream, from }: { readonly stream: string; readonly from: number },
-  onMessage: (message: Received) => void,
+  onMessage: (message: Received, follows: boolean) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const { connection } = admin;
   const fields = new ReplySubject();
   let startSeq = from;
   let frames = 0;
+  /** Of the current consumer; null: it has delivered nothing. */
+  let latest: number | null;
   const callback = (error: unknown, message: Msg): void => {
     if (error !== null) return;
     frames++;
     const { subject, data, headers, reply = '' } = message;
     if (fields.read(Buffer.from(reply)) !== null) return answerStatus(connection, message);
-    const { seq, timestamp } = fields;
+    const { seq, timestamp, deliverySeq } = fields;
+    const follows = latest === deliverySeq - 1;
+    latest = deliverySeq;
     startSeq = seq + 1;
-    onMessage({ subject, data, headers, seq, timestamp });
+    onMessage({ subject, data, headers, seq, timestamp }, follows);
   };
   while (!signal.aborted && !connection.isClosed()) {
+    latest = null;
     const deliverSubject = createInbox();
     const inbox = connection.subscribe(deliverSubject, { callback });
     const times = { heartbeatMs: HEARTBEAT_MS, inactiveMs: INACTIVE_MS };

@@ -47,7 +47,7 @@ class CompareAndSet implements Client {
   readonly #misread: number[] = [];
   /** The writes that expected the revision of a key which was gone. */
   readonly #outdated = new Set<Published>();
-  /** The writes that expected the revision of another key. */
+  /** The writes that expected the revision of another subject. */
   readonly #borrowed = new Set<Published>();
   /** The keys that have taken no write since the faults. */
   readonly #unproved = new Set(KEYS);
@@ -173,7 +173,7 @@ class CompareAndSet implements Client {
   }
 
   async #write(name: string): Promise<string | null> {
-    const { configs, prng, disturbances } = this.#context;
+    const { configs, prng, disturbances, ledger } = this.#context;
     const key = ownSubject(configs()[0]!, name)!;
     // During the faults, a stale read can miss a key.
     const earlier = disturbances.areOn ? 0 : (this.#revisions.get(key) ?? 0);
@@ -194,8 +194,11 @@ class CompareAndSet implements Client {
     const triesWrong = disturbances.areOn ? prng.chance('wrong', 1, 2) : this.#unproved.has(name);
     const revision = this.#revisions.get(key)!;
     const wrong = [REVISION_UNUSED, ...(revision > 0 ? new Set([0, revision - 1]) : [])];
-    const writes = [...(triesWrong ? wrong : []), revision];
+    const ofLoad = ledger.messages.findLast((each) => each.seq !== null && !each.headers)?.seq ?? 0;
+    const later = ofLoad > revision ? [ofLoad] : [];
+    const writes = [...(triesWrong ? [...later, ...wrong] : []), revision];
     const sent = await Promise.all(writes.map((expected) => this.#send(key, expected)));
+    if (triesWrong && later.length > 0) this.#borrowed.add(sent[0]!.message);
     return sent.at(-1)!.failure;
   }
 

@@ -27,8 +27,8 @@ export interface ConsumerPlan {
   readonly config: Json;
   /** Whether the scenario gives only its name, so that it stands for no real consumer. */
   readonly isNamedOnly: boolean;
-  /** The keys whose values were replaced. */
-  readonly replaced: readonly string[];
+  /** The keys whose values were replaced, or decide nothing in a run. */
+  readonly untested: readonly string[];
 }
 
 export const CONSUMERS_MAX = 10;
@@ -136,12 +136,16 @@ function planOf(consumer: ListedConsumer, name: string, stream: Json): ConsumerP
     if (key === 'num_replicas' && value === replicasOf(stream)) return false;
     return isLeftOut(key, value) && (key === 'ack_policy' || isSet(value));
   };
+  const hasStart = (given['deliver_policy'] ?? 'all') !== 'all';
   const replaced = Object.entries(given).filter(isReplaced);
   return {
     name,
     config,
     isNamedOnly: typeof consumer === 'string',
-    replaced: replaced.map(([key]) => key),
+    // It is created before the first message, so every start is the same.
+    untested: [
+      ...new Set([...replaced.map(([key]) => key), ...(hasStart ? ['deliver_policy'] : [])]),
+    ],
   };
 }
 

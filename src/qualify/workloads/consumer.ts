@@ -226,10 +226,10 @@ export class TestedConsumer implements Client, Changeable {
 
   /** What its deliveries so far prove by themselves. */
   wrongDeliveries(seen: Seen): Obstacle[] {
-    const { mayForget, disturbances } = this.#context;
+    const { mayForget, mayCopyAgain, disturbances } = this.#context;
     const { isUpset, isHeld, passedUntilMs, overMs } = disturbances;
     // One replica confirms an acknowledgement before it writes it.
-    const excuses = { mayForget, isUpset, isHeld, passedUntilMs, overMs };
+    const excuses = { mayForget, mayCopyAgain, isUpset, isHeld, passedUntilMs, overMs };
     const wrong = this.#deliveries.audit(this.#title, excuses, seen);
     return wrong.map((each) => ({ ...each, consumer: this.name }));
   }

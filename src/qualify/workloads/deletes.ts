@@ -6,12 +6,12 @@
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
-import { changedKeys, factsOfConfig, limitOf } from '../config.js';
+import { changedKeys, limitOf } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
-import { CLOCK_SLACK_MS, removesMessages } from '../limits.js';
+import { CLOCK_SLACK_MS } from '../limits.js';
 import type { Copy } from '../losses.js';
 import { proven, type Obstacle } from '../symptoms.js';
-import { asQueue, revivedIn } from './rules.js';
+import { asQueue, hasLimits, revivedIn } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 /** Most deletes aim at the latest messages, which consumers and mirrors may not have got yet. */
@@ -100,16 +100,10 @@ class Deletes implements Client {
     return hasChanged || configs.some((config) => ageNs >= limitOf(config, 'max_age'));
   }
 
-  /** Replicas may apply a limit at different times. */
-  get #hasLimits(): boolean {
-    return this.#context
-      .configs()
-      .some((config) => removesMessages({ facts: factsOfConfig(config) }));
-  }
-
   /** Another workload can remove its own messages between the readings of two copies. */
   #diverged(copies: readonly Copy[]): Obstacle[] {
-    if (this.#hasLimits) return [];
+    // Replicas may apply a limit at different times.
+    if (hasLimits(this.#context.configs())) return [];
     const released = new Map(
       copies
         .flatMap(({ held }) => [...held])

@@ -21,6 +21,8 @@ const PUSHED_WITHIN_MS = 3_000;
 
 interface Fate {
   readonly seqs: Set<number>;
+  /** For each sequence but the first: when the message had come last, and when it came under that one. */
+  readonly moves: { readonly fromMs: number; readonly atMs: number }[];
   deliveries: number;
   /** When it came last, and the consumer's number of that delivery. */
   deliveredMs: number;
@@ -46,6 +48,8 @@ interface Fate {
 export interface Excuses {
   /** The consumer can have lost its latest state. */
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
+  /** Its stream can have fetched a message from its source again. */
+  readonly mayCopyAgain: (fromMs: number, untilMs: number) => boolean;
   readonly isUpset: (fromMs: number, untilMs: number) => boolean;
   /** A leader can have been cut off. */
   readonly isHeld: (fromMs: number, untilMs: number) => boolean;
@@ -99,9 +103,11 @@ export class Deliveries {
     return new Map([...this.#fates].map(([message, { seqs }]) => [message, [...seqs][0]!]));
   }
 
-  /** The messages that came again after a confirmed acknowledgement, with or without an excuse. */
+  /** The messages that came again after a confirmed acknowledgement or under another sequence, with or without an excuse. */
   get repeated(): number {
-    return [...this.#fates.values()].filter(({ repeats }) => repeats.length > 0).length;
+    return [...this.#fates.values()].filter(
+      ({ repeats, moves }) => repeats.length + moves.length > 0,
+    ).length;
   }
 
   /** Returns whether this is the first delivery of the message. */
@@ -114,6 +120,7 @@ export class Deliveries {
     const fate = getOrInsert(this.#fates, message, () => {
       return {
         seqs: new Set<number>(),
+        moves: [],
         deliveries: 0,
         ackedMs: Infinity,
         deliveredMs: 0,
@@ -129,6 +136,7 @@ export class Deliveries {
     // A new leader may use a number again, but no election is that quick without a fault.
     if (fate.deliverySeq === deliverySeq && atMs - fate.deliveredMs < TOGETHER_MS)
       this.#echoes.push({ seq, atMs });
+    if (!isFirst && !fate.seqs.has(seq)) fate.moves.push({ fromMs: fate.deliveredMs, atMs });
     [fate.deliveredMs, fate.deliverySeq] = [atMs, deliverySeq];
     // A push follows the messages that were pushed before it, and so the time when they were sent.
     const sinceMs = pulledMs ?? this.newest.sentMs;
@@ -207,11 +215,13 @@ export class Deliveries {
 
   audit(
     title: string,
-    { mayForget, isUpset, isHeld, passedUntilMs, overMs }: Excuses,
+    { mayForget, mayCopyAgain, isUpset, isHeld, passedUntilMs, overMs }: Excuses,
     { held, isAcknowledged }: Pick<Seen, 'held' | 'isAcknowledged'>,
   ): Obstacle[] {
     const fates = [...this.#fates];
-    const moved = fates.flatMap(([message, { seqs }]) => {
+    const moved = fates.flatMap(([message, { seqs, moves }]) => {
+      if (moves.length > 0 && moves.every(({ fromMs, atMs }) => mayCopyAgain(fromMs, atMs)))
+        return [];
       const acknowledged = this.#keepsSequences ? message.seq : null;
       const [own, other] = new Set([acknowledged ?? [], [...seqs]].flat());
       return other === undefined ? [] : { own: own!, other, isTwice: seqs.has(own!) };

@@ -24,6 +24,9 @@ const PROBED_IDS = 100;
 /** Each step then repeats this many from before the window. */
 const EXPIRED_IDS = 5;
 
+/** Two ids in ten differ only behind this. */
+const LONG_PREFIX = 'long-'.repeat(14);
+
 export const messageIds: Workload = {
   topic: 'message ids',
   needs: {},
@@ -205,7 +208,8 @@ class MessageIds implements Client {
 
   #add(): Id {
     const ids = this.#ids;
-    ids.push({ name: `id-${ids.length}`, attempts: [], named: new Set() });
+    const name = `${ids.length % 10 < 8 ? '' : LONG_PREFIX}id-${ids.length}`;
+    ids.push({ name, attempts: [], named: new Set() });
     return ids.at(-1)!;
   }
 

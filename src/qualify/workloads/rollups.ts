@@ -3,10 +3,11 @@
  * its subject from every replica, and nothing else. It would also hide an earlier rollup that did
  * not, so the subject changes often.
  */
-import { getOrInsert, maxOf } from '../../base/collections.js';
+import { getOrInsert, maxOf, minOf } from '../../base/collections.js';
+import { counted } from '../../base/text.js';
 import type { Published } from '../ledger.js';
-import type { Obstacle } from '../symptoms.js';
-import { ownSubject, revivedIn, without, withoutOwnSubjects } from './rules.js';
+import { proven, type Obstacle } from '../symptoms.js';
+import { hasLimits, ownSubject, revivedIn, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const PLAIN_MESSAGES = 2;
@@ -27,8 +28,8 @@ class Rollups implements Client {
   readonly #context: Context;
   /** By subject. */
   readonly #rollups = new Map<string, Published[]>();
-  /** A later rollup would hide what a refused one has removed, so the subject changes. */
-  #refused = 0;
+  /** A later rollup would hide what a failed one has removed, so the subject changes. */
+  #failed = 0;
   /** Whether one subject has got a message at the start, and its rollup after the faults. */
   #old: 'empty' | 'waiting' | 'done' = 'empty';
 
@@ -61,7 +62,29 @@ class Rollups implements Client {
     const last = maxOf([...this.#rollups.keys()].map(lastOn));
     // A copy that is behind has not come to the rollup yet.
     const copies = seen.copies.filter(({ upTo }) => upTo >= last);
-    return revivedIn({ ...seen, copies }, 'a rollup', (seq, { subject }) => seq < lastOn(subject));
+    return [
+      ...revivedIn({ ...seen, copies }, 'a rollup', (seq, { subject }) => seq < lastOn(subject)),
+      ...proven('lost', 'rollups', this.#emptied(seen), (subject, amount) => {
+        const what = `the messages of ${counted(amount, 'subject')} without storing its rollup`;
+        return `it has removed ${what}, the first is ${subject}`;
+      }),
+    ];
+  }
+
+  /** An unanswered rollup may have happened or not, but not by half. A purge would have taken the older messages too. */
+  #emptied({ copies, seqOf }: Seen): string[] {
+    const { configs, ledger } = this.#context;
+    if (hasLimits(configs()) || copies.some(({ upTo }) => upTo < Infinity)) return [];
+    const held = copies.flatMap((copy) => [...copy.held]);
+    const kept = new Set(held.map(([, message]) => message?.subject));
+    const first = minOf(held.map(([seq]) => seq));
+    const isHalfDone = (subject: string, own: readonly Published[]): boolean =>
+      !kept.has(subject) &&
+      seqOf(own.at(-1)!) === null &&
+      ledger.messages.some((each) => each.subject === subject && (each.seq ?? 0) > first);
+    return [...this.#rollups].flatMap(([subject, own]) =>
+      isHalfDone(subject, own) ? subject : [],
+    );
   }
 
   async #step(): Promise<string | null> {
@@ -70,7 +93,7 @@ class Rollups implements Client {
     if (this.#old === 'empty' && (await publisher.send(old, {})).failure === null)
       this.#old = 'waiting';
     const isOld = this.#old === 'waiting' && !disturbances.areOn;
-    const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT) + this.#refused;
+    const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT) + this.#failed;
     const subject = isOld ? old : ownSubject(configs()[0]!, `rollup${nth}`)!;
     for (let left = isOld ? 0 : PLAIN_MESSAGES; left > 0; left--) {
       const { failure } = await publisher.send(subject, {});
@@ -80,7 +103,7 @@ class Rollups implements Client {
     getOrInsert(this.#rollups, subject, () => []).push(message);
     if (failure === null) this.confirmed++;
     if (isOld && (failure === null || message.isRejected === true)) this.#old = 'done';
-    if (message.isRejected === true) this.#refused++;
+    if (failure !== null) this.#failed++;
     return failure;
   }
 }

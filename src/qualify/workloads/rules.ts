@@ -1,9 +1,15 @@
 /** What several workloads need from a stream, and ask of a reading. */
 import { counted, grouped } from '../../base/text.js';
-import { filled, isQueue, patternsOf, type StreamConfig } from '../config.js';
+import { factsOfConfig, filled, isQueue, patternsOf, type StreamConfig } from '../config.js';
 import type { Published } from '../ledger.js';
+import { removesMessages } from '../limits.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import type { Seen } from './workload.js';
+
+/** Whether one of these has a limit that removes messages. */
+export function hasLimits(configs: readonly StreamConfig[]): boolean {
+  return configs.some((config) => removesMessages({ facts: factsOfConfig(config) }));
+}
 
 /** A subject of the stream that nobody else publishes to; null: it has no wildcard. */
 export function ownSubject(config: StreamConfig, token: string): string | null {

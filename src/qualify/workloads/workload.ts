@@ -47,6 +47,8 @@ export interface Context {
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
   /** Whether a limit or a client can have removed a message. */
   readonly mayLackMessages: () => boolean;
+  /** Whether a fault between these times can have made it fetch a message from its source again. */
+  readonly mayCopyAgain: (fromMs: number, untilMs: number) => boolean;
 }
 
 export interface Changeable {

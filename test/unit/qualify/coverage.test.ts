@@ -144,6 +144,17 @@ describe('not tested', () => {
     );
   });
 
+  it('are the start of a consumer, and a filter that gets no message', () => {
+    const config = { durable_name: 'c', deliver_policy: 'last', filter_subjects: ['a.x', 'a.y'] };
+    const stream = { config: { name: 'A', subjects: ['a.*'] }, consumers: [{ config }] };
+    const texts = (publish: object): string[] =>
+      untestedTexts(untested([{ ...stream, publish }], []));
+    expect(texts({})).toContain("the consumers' deliver_policy");
+    expect(texts({ subjects: ['a.x'] })).toContain(
+      "the consumers' deliver_policy and filter_subjects",
+    );
+  });
+
   it('is scaling, if an update left the replicas as they were', () => {
     const topics = untested([A, B], [[{ update: { num_replicas: 3, max_msgs: 5 } }, 'A', 'B']]);
     expect(['A', 'B'].filter((name) => topics.get(name)!.includes('scaling'))).toEqual(['A']);

@@ -32,7 +32,7 @@ it('gives each stream its consumers and workloads, and names what it leaves out'
     [
       {
         config: { name: 'JOBS' },
-        consumers: [{ name: 'mail', replaced: ['ack_policy'] }],
+        consumers: [{ name: 'mail', untested: ['ack_policy'] }],
         workloads: ['compareAndSet', 'deletes', 'lifecycle'],
       },
       { config: { name: 'B' }, workloads: [] },

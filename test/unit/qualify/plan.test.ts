@@ -84,9 +84,9 @@ describe('a scenario with streams', () => {
 
   it("a consumer's description goes in as it is, and what is replaced is named", () => {
     const consumers = [{ info: 'test/fixtures/nats/billing.info.json' }];
-    const [{ config, replaced }] = planOf({ streams: [{ ...ONE[0], consumers }] }).streams[0]!
+    const [{ config, untested }] = planOf({ streams: [{ ...ONE[0], consumers }] }).streams[0]!
       .consumers as [ConsumerPlan];
-    expect(replaced).toEqual(['ack_wait']);
+    expect(untested).toEqual(['ack_wait']);
     expect(config).toMatchObject({ durable_name: 'billing', ack_wait: 2e9, max_waiting: 512 });
     expect(JSON.stringify(config)).not.toMatch(/_nats/);
   });

@@ -8,7 +8,7 @@ const MESSAGE = { id: 0, subject: 's', size: 16, sentMs: 1, seq: 1 };
 const EMPTY = { held: new Map(), isAcknowledged: () => false };
 
 const { passedUntilMs, isHeld } = new Disturbances();
-const TIMES = { overMs: 100, passedUntilMs, isHeld };
+const TIMES = { overMs: 100, passedUntilMs, isHeld, mayCopyAgain: () => false };
 
 /** Its message was delivered, and the acknowledgement was confirmed at 20 ms. */
 function confirmed(hasFlowControl = false): Deliveries {
@@ -34,6 +34,23 @@ it.each([
   deliveries.add(MESSAGE, { seq, deliverySeq: 2, pulledMs }, 99);
   expect(symptomsOf(deliveries, mayForget)).toEqual(symptoms);
 });
+
+it.each([
+  [50, []],
+  [5, ['duplicated']],
+])(
+  'a stream with sources restarts at %i ms, and fetches a message again',
+  (restartMs, symptoms) => {
+    const deliveries = new Deliveries(false);
+    deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 0 }, 10);
+    deliveries.add(MESSAGE, { seq: 9, deliverySeq: 2, pulledMs: 90 }, 99);
+    const mayCopyAgain = (fromMs: number, untilMs: number): boolean =>
+      fromMs <= restartMs && restartMs <= untilMs;
+    const excuses = { mayForget: () => false, isUpset: () => true, ...TIMES, mayCopyAgain };
+    expect(deliveries.audit('it', excuses, EMPTY).map(({ symptom }) => symptom)).toEqual(symptoms);
+    expect(deliveries.repeated).toBe(1);
+  },
+);
 
 it.each([
   ['follows a message from before the confirmation', 19, 4, []],
@@ -67,6 +84,7 @@ it.each([
     isHeld: faults.isHeld,
     passedUntilMs: faults.passedUntilMs,
     mayForget: () => false,
+    mayCopyAgain: () => false,
     isUpset: () => true,
   };
   expect(deliveries.audit('it', excuses, EMPTY).map(({ symptom }) => symptom)).toEqual(symptoms);

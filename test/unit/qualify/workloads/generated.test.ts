@@ -210,6 +210,8 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     'lost',
     { config: { deny_delete: true }, workloads: ['deletes'] },
   ],
+  ['purges for a rollup that it does not store', 'lost', { workloads: ['rollups'] }],
+  ['takes a later revision during the faults', 'overwritten', { workloads: ['compareAndSet'] }],
   ['refuses a rollup that has purged', 'lost', { workloads: ['rollups'] }],
   ['ignores removals', 'revived', { workloads: ['deletes'] }],
   [

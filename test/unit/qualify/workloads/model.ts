@@ -294,7 +294,8 @@ export class Model {
         : Number(expected) > this.#last
           ? this.#has('takes a future revision')
           : Number(expected) > earlier.at(-1)!.seq &&
-            this.#has('takes the revision of another key');
+            (this.#has('takes the revision of another key') ||
+              (this.isLossy && this.#has('takes a later revision during the faults')));
     if (isStale && !this.#has('ignores revisions') && !isLax() && !isInvented()) {
       this.#refused.set(message.subject, message);
       if (this.#has('stores what it refuses')) this.#store(message);
@@ -312,6 +313,10 @@ export class Model {
           this.messages.delete(seq);
     if (header('Rollup') !== '' && this.isLossy && this.#has('refuses a rollup that has purged'))
       return { error: { code: 400, err_code: 10_111 } };
+    const isCutShort =
+      header('Rollup') !== '' && earlier.length > 0 && this.isLossy && this.#last > 20;
+    if (isCutShort && this.#has('purges for a rollup that it does not store'))
+      return { error: { code: 503, err_code: 10_008 } };
     const ttlMs = 1_000 * Number.parseInt(header('TTL')) || Infinity;
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : ttlMs);

@@ -1,0 +1,51 @@
+/**
+ * Judges the ephemeral consumer that reads a stream during the run, as ordered consumers and watchers
+ * do. Such a client notices only a gap in the numbers of its deliveries. So between two deliveries in
+ * a row, the sequence has to rise, and may not pass a message that the stream holds.
+ */
+import { counted, grouped } from '../base/text.js';
+import { windowOf } from './sightings.js';
+import { proven, type Obstacle } from './symptoms.js';
+
+const PART = 'ephemeral consumer';
+
+/** Times are milliseconds since 1970. */
+export interface Tailed {
+  readonly seq: number;
+  readonly atMs: number;
+}
+
+export class TailOrder {
+  readonly #jumps: (readonly [Tailed, Tailed])[] = [];
+
+  /** Call it with two deliveries whose numbers follow each other. */
+  note(before: Tailed, after: Tailed): void {
+    if (after.seq !== before.seq + 1) this.#jumps.push([before, after]);
+  }
+
+  /**
+   * @param held  the sequences of the stream's messages at the end
+   * @param isExcused  whether a fault can explain a jump between these times
+   */
+  obstacles(
+    held: Iterable<number>,
+    isExcused: (fromMs: number, untilMs: number) => boolean,
+  ): Obstacle[] {
+    const seqs = [...held].sort((one, other) => one - other);
+    const jumps = this.#jumps.filter(([before, after]) => !isExcused(before.atMs, after.atMs));
+    const skipped = jumps.flatMap(([before, after]) => {
+      const { from, to } = windowOf(seqs, { first: before.seq + 1, last: after.seq - 1 });
+      return seqs.slice(from, to);
+    });
+    const back = jumps.filter(([before, after]) => after.seq <= before.seq);
+    return [
+      ...proven('skipped', PART, skipped, (seq, amount) => {
+        return `an ${PART} skipped ${counted(amount, 'message')} that it holds, the first is ${grouped(seq)}`;
+      }),
+      ...proven('redelivered', PART, back, ([before, after], amount) => {
+        const example = `first from ${grouped(before.seq)} to ${grouped(after.seq)}`;
+        return `an ${PART} without acknowledgements went back ${counted(amount, 'time')}, ${example}`;
+      }),
+    ];
+  }
+}
