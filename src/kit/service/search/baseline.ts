@@ -1,12 +1,12 @@
 /** What the trial without a fault has shown. The points of a search are chosen from it. */
-import { maxOf } from '../../../base/collections.js';
+import { maxOf, minOf } from '../../../base/collections.js';
 import { numberOf, objectOf } from '../../../base/json.js';
 import { isReplicated } from '../../../nats/jetstream/descriptions.js';
 import { isDurable, listConsumers } from '../../../testbed/client.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { isAdvisory } from '../proxy/subjects.js';
-import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
+import { HTTP, inputsIn, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
 import { silentSourcesOf } from './silent-sources.js';
@@ -25,8 +25,10 @@ export interface KnownService {
   readonly hasSiblings: boolean;
   /** Whether it runs in a thread. */
   readonly isFunction?: boolean;
-  /** How long the server keeps each of its consumers without a reader. */
-  readonly expiriesMs: readonly number[];
+  /** Whether it was ready only after another service had begun to work. */
+  readonly isLate?: boolean;
+  /** By `STREAM.name`: how long the server keeps each of its consumers without a reader. */
+  readonly expiriesMs: ReadonlyMap<string, number>;
   /** What it watches or consumes without getting any message. */
   readonly silentSources: readonly Source[];
   /** Its subscriptions to events of the servers. */
@@ -84,6 +86,7 @@ export async function observeBaseline({
     const own = instances.filter(({ group }) => group === name);
     const names = own.map((instance) => instance.name);
     const observers = own.map(({ proxies }) => proxies.observer);
+    const readyMs = minOf(names.map((each) => traffic.readyMs.get(each) ?? Infinity));
     const patterns = observers
       .flatMap(({ connections }) => connections)
       .flatMap(({ subscriptions }) => [...subscriptions.values()]);
@@ -98,9 +101,14 @@ export async function observeBaseline({
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
-      expiriesMs: [...consumers, ...created]
-        .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))
-        .map(expiryMsOf),
+      isLate: inputsIn(traffic.steps).some(
+        ({ service, atMs }) => !names.includes(service) && atMs < readyMs,
+      ),
+      expiriesMs: new Map(
+        [...consumers, ...created]
+          .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))
+          .map((each) => [`${each.stream}.${each.name}`, expiryMsOf(each)]),
+      ),
       silentSources: silentSourcesOf(own, consumers, traffic),
       advisories: [...new Set(patterns.filter(isAdvisory))],
     };

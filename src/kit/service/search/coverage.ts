@@ -278,7 +278,7 @@ export class Coverage {
     const { faults, arm } = this.#options;
     if (!faults.includes('partition')) return [];
     return this.#services.flatMap(({ name, expiriesMs }) =>
-      expiriesMs
+      [...expiriesMs.values()]
         .filter((ms) => ms !== Infinity && ms > longestExpiryMs(arm))
         .map((ms) => `the expiry of a consumer of ${name} after ${duration(ms)}`),
     );

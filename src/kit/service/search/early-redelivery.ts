@@ -28,6 +28,8 @@ export interface RedeliveryRules {
   readonly awaitsReports: boolean;
   /** Whether messages that were not delivered yet go first. */
   readonly letsNewerPass: boolean;
+  /** Whether the fault goes on, so that the cause of a nak may too. */
+  readonly isAmidFault: () => boolean;
   /** Whether a consumer of this stream has to do without help for now. */
   readonly isOnItsOwn: (stream: string, isCumulative: boolean) => boolean;
   /** Told why a message keeps its wait; null: none does. */
@@ -41,7 +43,14 @@ export interface RedeliveryRules {
  */
 export async function redeliverEarly(
   { parts: { client, traffic, signal, defaultWithin }, services }: FaultTarget,
-  { slowestHandlerMs, awaitsReports, letsNewerPass, isOnItsOwn, onWait }: RedeliveryRules,
+  {
+    slowestHandlerMs,
+    awaitsReports,
+    letsNewerPass,
+    isAmidFault,
+    isOnItsOwn,
+    onWait,
+  }: RedeliveryRules,
 ): Promise<void> {
   const positions = new Map<string, string>();
   const askedMs = new Map<string, number>();
@@ -73,6 +82,9 @@ export async function redeliverEarly(
         if (record.hastened.has(seq) && !mayRepeat) continue;
         if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs, awaitsReports)) continue;
         const wait = record.waitOf(seq, config);
+        // Deliveries in quick succession would use up a limit that the delay makes last.
+        const isLimited = numberOf(config['max_deliver']) > 0;
+        if (wait.cause === 'nak delay' && isLimited && isAmidFault()) continue;
         const reason =
           times &&
           (whyWait(name, wait, times.limits, withinMs) ??

@@ -298,12 +298,12 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   consumerStepDown: row({
     frame: null,
     hits: 'leader',
-    points: work.onConsumers,
+    points: idle.alsoAfterEachConsumer(work.onConsumers),
     effect: stepDownConsumers,
     proof: anotherLeads,
     happens:
-      "The leaders of a stream's consumers step down, during work and while each reader is idle.",
-    shows: 'Other servers led.',
+      "The leaders of a stream's consumers step down, during work and while each reader is idle, also once each has had a message.",
+    shows: 'Other servers led. A pass names a durable that never stepped down.',
     finds: 'It stops consuming, as after "409 Leadership Change".',
   }),
   dependencyOutage: row({
@@ -352,10 +352,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: restartInTurn,
     proof: workedElsewhere,
     happens:
-      'Each server in turn enters lame-duck mode and starts again, ' +
+      "Each server in turn, those with the service's connections first, enters lame-duck mode and starts again, " +
       '[also as another version](#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, it arrives after the first notice, which the proxy gives up to 10 s ahead of the server.',
     shows: 'The service moved, and finished a message while its server stayed away.',
-    finds: 'It does not move to another server.',
+    finds:
+      'It does not move to another server, or only once. One that tries only the old server five times and for 10 s has failed.',
   }),
 };
 

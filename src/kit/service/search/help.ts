@@ -49,7 +49,7 @@ export class Help {
 
   /** Begins to redeliver early, unless it has begun. */
   begin(): void {
-    const { point, options, target, circumstances, slowestHandlerMs } = this.#helped;
+    const { point, options, target, recovery, circumstances, slowestHandlerMs } = this.#helped;
     const { redelivery } = options;
     if (redelivery === 'ackWait' || this.#hasBegun) return;
     this.#hasBegun = true;
@@ -57,6 +57,7 @@ export class Help {
       slowestHandlerMs,
       awaitsReports: redelivery !== 'early' && LEAVE_TIMERS.includes(point.fault),
       letsNewerPass: point.dueAtStart !== true,
+      isAmidFault: () => point.fault === 'rollingRestart' && recovery.endedMs === Infinity,
       isOnItsOwn: (stream, isCumulative) => this.#isOnItsOwn(stream, isCumulative),
       onWait: redelivery === 'early' ? null : (reason) => void (circumstances.remark = reason),
     });

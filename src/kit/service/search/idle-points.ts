@@ -7,7 +7,7 @@ import type { ArmOptions } from './fault-point.js';
 import type { Point, PointFinder } from './goal.js';
 import { pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
-import { isDurableIn, sitesIn } from './sites.js';
+import { isDurableIn, sitesIn, sourcesIn } from './sites.js';
 import { workPoint } from './work-points.js';
 
 /** @param early  after the service's first few messages */
@@ -68,18 +68,47 @@ export function alsoBeforeEachKind(find: PointFinder): PointFinder {
 
 /**
  * A consumer with a pending ack outlasts its threshold, so it expires only if its reader was idle. The
- * test's next message has to be one for a consumer, so that it is stored meanwhile.
+ * test's next message has to be one for that consumer, so that it is stored meanwhile.
  */
 export const forAnExpiry: Choice = (early, service, baseline, options) => {
-  if (minOf(service.expiriesMs) > longestExpiryMs(options)) return [];
-  const numberOf = numbersOf(baseline.services, baseline.sends);
-  const stored = service.steps.flatMap((step) =>
-    step.kind === 'delivery' ? (numberOf(step) ?? []) : [],
+  const expiring = [...service.expiriesMs].flatMap(([key, ms]) =>
+    ms <= longestExpiryMs(options) ? key : [],
   );
-  const next = minOf(stored.filter((number) => number > Math.max(early.nth, minOf(stored))));
-  const isLater = next > early.nth + 1 && next < baseline.sentByTest;
-  return [isLater ? idleBefore(next, service, baseline) : early];
+  if (expiring.length === 0) return [];
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  const deliveries = service.steps.filter(({ kind }) => kind === 'delivery');
+  const own = deliveries.filter(({ stream, consumer }) =>
+    expiring.includes(`${stream!}.${consumer!}`),
+  );
+  const stored = (own.length > 0 ? own : deliveries).flatMap((step) => numberOf(step) ?? []);
+  const spare = stored.filter((number) => number > early.nth && number < baseline.sentByTest);
+  // Its first message may be what creates the consumer.
+  const later = spare.filter((number) => number > minOf(stored));
+  const next = minOf(later.length > 0 ? later : spare);
+  return [next > early.nth + 1 && next < Infinity ? idleBefore(next, service, baseline) : early];
 };
+
+/** A consumer may be created only by a later message, so one point follows the latest of their first messages. */
+export function alsoAfterEachConsumer(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    const { baseline } = setting;
+    const numberOf = numbersOf(baseline.services, baseline.sends);
+    const added = goals.flatMap(({ points: [point] }) => {
+      const service = baseline.services.find(({ name }) => name === point?.service);
+      if (service === undefined || point?.at !== 'idle') return [];
+      const inputs = inputsIn(service.steps);
+      const firsts = sourcesIn(inputs, baseline.streams)
+        .filter(({ source }) => source.stream === point.stream)
+        .map(({ steps }) => numberOf(steps[0]!) ?? 0);
+      const number = maxOf(firsts);
+      const isLater = firsts.length > 1 && number > point.nth! && number < baseline.sentByTest;
+      return isLater ? { ...point, ...idleBefore(number + 1, service, baseline) } : [];
+    });
+    return [...goals, ...added.map((point) => ({ points: [point] }))];
+  };
+}
 
 /** If there are several groups of messages: a point before one of each, unless a planned point has that. */
 export function idleBeforeEach(

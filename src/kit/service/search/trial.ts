@@ -10,6 +10,7 @@ import type { SharedServers } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';
 import type { Expected } from './armed-fault.js';
 import { observeBaseline, type Baseline } from './baseline.js';
+import { stepDownOf } from './effects/step-down.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
@@ -162,6 +163,7 @@ function proofOf(
       ['exchange', 'dependency'].includes(FAULTS[point.fault].hits)
     )
       unseen.push('a reply that comes after the test has repeated its request');
+    if (point.fault === 'consumerStepDown') unseen.push(...unmoved(point, expected, proof));
     const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
     const counts = needsWork || !isOutage(point.fault);
     const { step, circumstances } = armed!;
@@ -171,6 +173,16 @@ function proofOf(
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
   return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);
+}
+
+/** A consumer may not have existed yet. */
+function unmoved(
+  point: FaultPoint,
+  { streams }: TrialFault['expected'],
+  { tested = [] }: Proof,
+): string[] {
+  const { name = '', durables = [] } = streams.find((each) => each.name === point.stream) ?? {};
+  return durables.map((each) => stepDownOf(name, each)).filter((each) => !tested.includes(each));
 }
 
 /** Whether a request came a second time before its reply. */

@@ -100,11 +100,11 @@ export function idlePoint(service: KnownService, baseline: Baseline): Point[] {
 
 export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
   return ({ baseline }) => {
-    const [point] = anyWorkPoint(baseline);
-    if (point === undefined) return noWork(baseline);
+    const points = anyWorkPoint(baseline);
+    if (points.length === 0) return noWork(baseline);
     const goals = baseline.streams
       .filter((each) => (replicated === 'stream' ? each.isReplicated : each.hasReplicatedConsumer))
-      .map(({ name: stream }) => ({ points: [{ stream, ...point }] }));
+      .flatMap(({ name: stream }) => points.map((point) => ({ points: [{ stream, ...point }] })));
     return goals.length > 0 ? goals : absent(`no ${replicated} has several replicas`);
   };
 }
@@ -134,12 +134,14 @@ function eachWorkPoint(baseline: Baseline): Point[] {
   return clientsIn(baseline).flatMap((service) => workPoint(service, baseline));
 }
 
+/** Such a fault meets all services at once, but not one that starts later. */
 function anyWorkPoint(baseline: Baseline): Point[] {
   if (eachWorkPoint(baseline).length === 0) return [];
-  return baseline.services
-    .flatMap((service) => workPoint(service, baseline))
-    .slice(0, 1)
-    .map(({ service: _, ...point }) => point);
+  const { service: first, ...any } = baseline.services.flatMap((each) =>
+    workPoint(each, baseline),
+  )[0]!;
+  const late = clientsIn(baseline).filter(({ name, isLate }) => isLate === true && name !== first);
+  return [any, ...late.flatMap((service) => workPoint(service, baseline))];
 }
 
 /** A point at the frames that show best that the service is at work. The list is empty if it did none. */

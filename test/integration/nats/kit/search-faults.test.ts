@@ -147,6 +147,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       ids: [...IDS, 'e', 'f', 'g', 'h'],
       says: 'after the lame-duck notice it received seq 5 of JOBS',
     },
+    { mistake: 'skips work after its second move', servers: 3, says: LOST },
     { mistake: 'knows one server', servers: 3, says: 'but no other server' },
     { mistake: 'has a second client for one server', servers: 3, says: 'but no other server' },
   ],

@@ -5,7 +5,8 @@ import { plain } from '../../../../base/one-line.js';
 import { counted, duration, listed } from '../../../../base/text.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes } from '../../../../io/waits.js';
-import { listConsumers } from '../../../../testbed/client.js';
+import { filtersOf, listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
+import { matches } from '../../../../verify/selection.js';
 import type { Service } from '../../service.js';
 import { expiryMsOf, longestExpiryMs } from '../expiry.js';
 import {
@@ -31,7 +32,7 @@ interface Expiry {
   /** The consumers that were to expire, and those that have not. */
   readonly due: readonly string[];
   readonly left: readonly string[];
-  /** Their streams that got no message meanwhile. */
+  /** The streams that got no message for one of them meanwhile. */
   readonly quiet: readonly string[];
 }
 
@@ -144,7 +145,8 @@ async function outlastConsumers(on: Injection): Promise<Expiry> {
   const { service, services, gate, parts } = on;
   const due = await expiringConsumers(on);
   const ends = await Promise.all([service, ...siblingsOf(service, services)].map(refuse));
-  const untilMs = Date.now() + 2 * maxOf([0, ...due.values()]) + EXPIRY_SLACK_MS;
+  const untilMs =
+    Date.now() + 2 * maxOf([0, ...Array.from(due.values(), expiryMsOf)]) + EXPIRY_SLACK_MS;
   let left = [...due.keys()];
   while (left.length > 0 && Date.now() < untilMs && (await passes(LOOK_EVERY_MS, parts.signal))) {
     const names = await consumerNames(on);
@@ -153,10 +155,16 @@ async function outlastConsumers(on: Injection): Promise<Expiry> {
   const streams = [...new Set([...due.keys()].map((name) => name.split('.')[0]!))];
   const lastSeqs = (): Promise<number[]> => Promise.all(streams.map((each) => lastSeqOf(each, on)));
   const before = await lastSeqs();
-  if (gate.letOneThrough() !== null) await passes(LOOK_EVERY_MS, parts.signal);
+  const sent = gate.letOneThrough();
+  if (sent !== null) await passes(LOOK_EVERY_MS, parts.signal);
   const after = await lastSeqs();
   for (const end of ends) await end();
-  return { due: [...due.keys()], left, quiet: streams.filter((_, at) => after[at] === before[at]) };
+  const isPassedBy = ({ stream, info }: ListedConsumer): boolean =>
+    sent?.destination?.stream === stream &&
+    !filtersOf(info).some((filter) => matches(filter, sent.destination!.subject));
+  const passed = [...due.values()].filter(isPassedBy).map(({ stream }) => stream);
+  const quiet = streams.filter((each, at) => after[at] === before[at] || passed.includes(each));
+  return { due: [...due.keys()], left, quiet };
 }
 
 async function refuse(service: Service): Promise<() => Promise<void>> {
@@ -165,16 +173,16 @@ async function refuse(service: Service): Promise<() => Promise<void>> {
   return () => heal().then(accept);
 }
 
-/** Their thresholds, by `STREAM.name`. */
+/** By `STREAM.name`. */
 async function expiringConsumers({
   service,
   options,
   parts,
-}: Injection): Promise<Map<string, number>> {
+}: Injection): Promise<Map<string, ListedConsumer>> {
   const all = await parts.client.requestWithRetries(listConsumers);
   const own = all.filter(({ stream, name }) => service.proxies.observer.reads(stream, name));
-  const thresholds = own.map((each) => [`${each.stream}.${each.name}`, expiryMsOf(each)] as const);
-  return new Map(thresholds.filter(([, ms]) => ms <= longestExpiryMs(options)));
+  const due = own.filter((each) => expiryMsOf(each) <= longestExpiryMs(options));
+  return new Map(due.map((each) => [`${each.stream}.${each.name}`, each]));
 }
 
 /** A request for a consumer's info could fail just as it expires. */

@@ -23,8 +23,8 @@ export const AFTER_NOTICE = 'a message after a lame-duck notice';
 const MOVE_WITHIN = '45s';
 /** By default, clients wait 2 s between two attempts. */
 const RECONNECT_MS = 5_000;
-/** A client that knows other servers tries them long before this many attempts on one. */
-const ATTEMPTS_MAX = 5;
+/** A client that knows other servers tries them before it has spent both on one. */
+const STAYS_MAX = { attempts: 5, ms: 10_000 };
 /** By default, a server keeps its clients this long after its notice. */
 const GRACE_PERIOD = { withinMs: 10_000, everyMs: 20 };
 
@@ -56,7 +56,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     new Set<string>(),
   ];
   let metNotice: boolean | null = null;
-  for (const server of parts.servers) {
+  for (const server of inTurn(on)) {
     const hit = services.filter(({ proxies }) => proxies.connected.includes(server));
     const movers =
       parts.servers.length === 1 ? [] : hit.filter(({ knowsAllServers }) => knowsAllServers);
@@ -95,6 +95,14 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     single,
     metNotice: metNotice ?? false,
   };
+}
+
+/** A server with clients comes next, so that each of them has to move a second time. */
+function* inTurn({ services, parts }: Injection): Generator<string> {
+  const left = [...parts.servers];
+  const isUsed = (server: string): boolean =>
+    services.some(({ proxies }) => proxies.connected.includes(server));
+  while (left.length > 0) yield left.splice(Math.max(0, left.findIndex(isUsed)), 1)[0]!;
 }
 
 /**
@@ -168,7 +176,8 @@ function untilMoved(
         ? 'is closed, and has tried no server since'
         : `has tried it ${counted(attempts, 'time')}, but no other server`;
     const seen = `${server} is away, and a connection of ${name} ${tried}`;
-    if (attempts < ATTEMPTS_MAX * count) return { seen };
+    if (attempts < STAYS_MAX.attempts * count || Date.now() - fromMs < STAYS_MAX.ms)
+      return { seen };
     throw new LockstepError('checkFailed', `${seen}: give each client all URLs of NATS_URL`);
   });
 }

@@ -1,4 +1,5 @@
 /** Moves the lead of a stream or of its consumers to another server. */
+import { plain } from '../../../../base/one-line.js';
 import { listed } from '../../../../base/text.js';
 import { isReplicated } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
@@ -15,6 +16,8 @@ import {
 
 interface StepDown extends Observed {
   readonly leaders: readonly { readonly before: string; readonly after: string }[];
+  /** The consumers that stepped down, as `stepDownOf` words them. */
+  readonly moved?: readonly string[];
 }
 
 /** @internal */
@@ -28,15 +31,20 @@ export async function stepDownConsumers(on: Injection): Promise<StepDown> {
   const all = await asHarness(on.parts.client.requestWithRetries(listConsumers));
   const own = all.filter((each) => each.stream === stream.name && isReplicated(each.info));
   const consumers = own.map(({ name }) => stream.consumer(name));
-  return asHarness(stepDown(consumers, on));
+  const moved = own.map(({ name }) => stepDownOf(stream.name, name));
+  return { ...(await asHarness(stepDown(consumers, on))), moved };
 }
 
-export function anotherLeads({ leaders }: StepDown): Proof {
+export function stepDownOf(stream: string, consumer: string): string {
+  return `a step-down of the consumer ${plain(consumer)} of ${plain(stream)}`;
+}
+
+export function anotherLeads({ leaders, moved = [] }: StepDown): Proof {
   const moves = leaders.map(({ before, after }) => `from ${before} to ${after}`);
   if (leaders.length === 0) return missed('noEffect', 'the stream had no replicated consumer');
   return leaders.some(({ before, after }) => before === after)
     ? missed('noEffect', 'the same server led again')
-    : proved(`the lead went ${listed([...new Set(moves)])}`);
+    : { ...proved(`the lead went ${listed([...new Set(moves)])}`), tested: moved };
 }
 
 async function stepDown(all: readonly (Stream | Consumer)[], on: Injection): Promise<StepDown> {

@@ -67,40 +67,50 @@ it.each([
 );
 
 it.each([
-  ['no newer message', 0, 1_000, true],
-  ['a newer message', 1, 1_000, false],
-  ['a newer message, but no room for it', 1, 1, true],
-])('whether a still consumer with %s redelivers early', async (_, newer, slots, isEarly) => {
-  const info = {
-    config: { max_ack_pending: slots },
-    delivered: { stream_seq: 1, consumer_seq: 1 },
-    num_ack_pending: 1,
-    num_pending: newer,
-  };
-  const publish = vi.fn();
-  const over = new AbortController();
-  let rounds = 0;
-  const ask = async (round: (admin: object) => Promise<void>): Promise<void> => {
-    await round({
-      streamNames: () => ['S'],
-      consumerNames: () => ['c'],
-      consumerInfo: () => info,
-      connection: { publish },
+  ['no newer message', 0, {}, true],
+  ['a newer message', 1, {}, false],
+  ['a newer message, but no room for it', 1, { max_ack_pending: 1 }, true],
+  ['a limit that the delay of its nak makes last', 0, { max_deliver: 3 }, false],
+])(
+  'whether a still consumer with %s redelivers amid a fault',
+  async (_, newer, config, isEarly) => {
+    const traffic = new Traffic();
+    vi.spyOn(traffic.stream('S').consumer('c'), 'waitOf').mockReturnValue({
+      cause: 'nak delay',
+      ms: 20_000,
     });
-    if (++rounds === 2) over.abort();
-  };
-  const parts = {
-    client: { ask },
-    traffic: new Traffic(),
-    signal: over.signal,
-    defaultWithin: () => '60s',
-  };
-  await redeliverEarly({ parts, services: [] } as never, {
-    slowestHandlerMs: 0,
-    awaitsReports: false,
-    letsNewerPass: true,
-    isOnItsOwn: () => false,
-    onWait: null,
-  });
-  expect(publish).toHaveBeenCalledTimes(Number(isEarly));
-});
+    const info = {
+      config,
+      delivered: { stream_seq: 1, consumer_seq: 1 },
+      num_ack_pending: 1,
+      num_pending: newer,
+    };
+    const publish = vi.fn();
+    const over = new AbortController();
+    let rounds = 0;
+    const ask = async (round: (admin: object) => Promise<void>): Promise<void> => {
+      await round({
+        streamNames: () => ['S'],
+        consumerNames: () => ['c'],
+        consumerInfo: () => info,
+        connection: { publish },
+      });
+      if (++rounds === 2) over.abort();
+    };
+    const parts = {
+      client: { ask },
+      traffic,
+      signal: over.signal,
+      defaultWithin: () => '60s',
+    };
+    await redeliverEarly({ parts, services: [] } as never, {
+      slowestHandlerMs: 0,
+      awaitsReports: false,
+      letsNewerPass: true,
+      isAmidFault: () => true,
+      isOnItsOwn: () => false,
+      onWait: null,
+    });
+    expect(publish).toHaveBeenCalledTimes(Number(isEarly));
+  },
+);

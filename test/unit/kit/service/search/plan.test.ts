@@ -25,7 +25,7 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
     instances: 1,
     isUnconnected: false,
     hasSiblings: false,
-    expiriesMs: [Infinity],
+    expiriesMs: new Map([['IN.books', Infinity]]),
     silentSources: [],
   };
   return {
@@ -419,7 +419,7 @@ it('a partition also meets an idle service, if its consumer expires soon', () =>
     pointsOf(
       baselineOf(
         work([20, 20], 'serial', () => 0),
-        { expiriesMs: [expiryMs] },
+        { expiriesMs: new Map([['IN.books', expiryMs]]) },
       ),
       'partition',
     ).map(({ at }) => at);
@@ -729,8 +729,40 @@ it('a consumer expires where the next message is one for it', () => {
       ? { ...step, kind: 'request' as const }
       : step,
   );
-  const points = pointsOf(baselineOf(messages, { steps, expiriesMs: [5_000] }), 'partition');
+  const points = pointsOf(
+    baselineOf(messages, { steps, expiriesMs: new Map([['IN.books', 5_000]]) }),
+    'partition',
+  );
   expect(points.at(-1)).toMatchObject({ at: 'idle', nth: 6, hold: 7 });
+});
+
+describe('a second consumer gets the sixth message and the tenth', () => {
+  const messages = work([20, 20], 'serial', (at) => Number(at === 5 || at === 9));
+  const steps = stepsOf(messages).map((step) =>
+    step.subject === 'in.paid' ? { ...step, consumer: 'refunds' } : step,
+  );
+  const expiriesMs = new Map([['IN.refunds', 5_000]]);
+  const baseline = {
+    ...baselineOf(messages, { steps, expiriesMs }),
+    streams: [{ ...STREAM, isReplicated: true, hasReplicatedConsumer: true }],
+  };
+
+  it('it expires before one of its own', () => {
+    expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 6 });
+  });
+
+  it('it steps down after its first one, which may have created it', () => {
+    const point = pointsOf(baseline, 'consumerStepDown').at(-1);
+    expect(point).toMatchObject({ stream: 'IN', at: 'idle', hold: 7 });
+  });
+});
+
+it.each([
+  [false, [undefined]],
+  [true, [undefined, 'mail']],
+])('a second service that is late (%s) gets a rolling restart of its own', (isLate, services) => {
+  const baseline = baselineOf(work([20, 20], 'serial'), {}, { name: 'mail', isLate });
+  expect(pointsOf(baseline, 'rollingRestart').map(({ service }) => service)).toEqual(services);
 });
 
 describe('the result', () => {
