@@ -128,6 +128,11 @@ export class Disturbances {
     return this.#meetsUpset(fromMs - UNSETTLED_MS.after, untilMs + SEEN_WITHIN_MS);
   }
 
+  /** Whether a fault itself can have been in effect between these times, without what follows it. */
+  isStruck(fromMs: number, untilMs: number): boolean {
+    return this.#meetsUpset(fromMs - SEEN_WITHIN_MS, untilMs + SEEN_WITHIN_MS);
+  }
+
   #meetsUpset(fromMs: number, untilMs: number): boolean {
     return [...this.#upsets.values()].some(
       (upset) => upset.fromMs <= untilMs && fromMs <= upset.untilMs,

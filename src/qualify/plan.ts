@@ -318,7 +318,7 @@ function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[
   ];
   const examples = [
     ...patterns.flatMap(examplesOf),
-    ...filters.flatMap(examplesOf).filter(isTaken),
+    ...filters.flatMap((each) => [...examplesOf(each), ...deeperOf(each)]).filter(isTaken),
   ];
   const sizes = [publish.size ?? SIZE.default].flat().map((text) => {
     const bytes = parseSize(`${where}.publish.size`, text);
@@ -351,6 +351,11 @@ function checkRepublish(where: string, config: StreamConfig, all: readonly Liste
 /** Subjects that match a pattern. */
 function examplesOf(pattern: string): string[] {
   return ['a', 'b'].map((token) => filled(pattern, token));
+}
+
+/** A subject that only a `>` matches. */
+function deeperOf(filter: string): string[] {
+  return filter.endsWith('>') ? [`${filled(filter, 'b')}.x`] : [];
 }
 
 function planFaults(

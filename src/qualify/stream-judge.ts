@@ -278,12 +278,12 @@ export class StreamJudge {
   /** A copy that forgets can store other messages under the same sequences. */
   #disorders(held: Iterable<number>): Obstacle[] {
     const { watch, mayForget } = this.stream;
-    const { isUpset } = this.#options.disturbances;
+    const { disturbances } = this.#options;
     const mayRenumber = (fromMs: number): boolean =>
       hasSources(this.stream.config) && mayForget(fromMs, Infinity);
     return watch.order.obstacles(
       held,
-      (fromMs, untilMs) => isUpset(fromMs, untilMs) || mayRenumber(fromMs),
+      (fromMs, untilMs) => disturbances.isStruck(fromMs, untilMs) || mayRenumber(fromMs),
     );
   }
 

@@ -26,6 +26,17 @@ it.each([
   expect(disturbances.exitsWhileAlone(3 * SECOND, 42 * SECOND, alone)).toHaveLength(count);
 });
 
+it.each([
+  [27, false],
+  [29, true],
+  [41, true],
+  [43, false],
+])('a kill at %i s strikes the time from 30 s to 40 s: %s', (second, isStruck) => {
+  const disturbances = new Disturbances();
+  disturbances.upset('kill', second * SECOND, false);
+  expect(disturbances.isStruck(30 * SECOND, 40 * SECOND)).toBe(isStruck);
+});
+
 it('a kill without a restart is over once every server runs again', () => {
   const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 90 * SECOND });
   disturbances.upset('stepDown', SECOND, false);

@@ -129,6 +129,12 @@ describe('a scenario with streams', () => {
     expect(JSON.stringify(streams[1]!.config)).not.toContain('_nats');
   });
 
+  it('publishes one token deeper for a filter that ends in >', () => {
+    const consumers = [{ config: { durable_name: 'c', filter_subject: 's.eu.>' } }];
+    const plan = planOf({ streams: [{ config: { name: 'S', subjects: ['s.>'] }, consumers }] });
+    expect(plan.streams[0]!.load!.subjects).toContain('s.eu.b.x');
+  });
+
   it("publishes to the stream's subjects, and to those that its mirrors select", () => {
     const mirror = { name: 'M', mirror: { name: 'S', filter_subject: 's.eu.*' } };
     const plan = planOf({
