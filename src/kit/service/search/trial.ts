@@ -163,12 +163,11 @@ function proofOf(
       ['exchange', 'dependency'].includes(FAULTS[point.fault].hits)
     )
       unseen.push('a reply that comes after the test has repeated its request');
-    if (point.fault === 'consumerStepDown') unseen.push(...unmoved(point, expected, proof));
     const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
     const counts = needsWork || !isOutage(point.fault);
     const { step, circumstances } = armed!;
     const struck = step?.consumer === undefined ? circumstances.inHand : [step];
-    const notTested = [...proof.notTested, ...unseen];
+    const notTested = [...proof.notTested, ...unseen, ...unmoved(point, expected, proof)];
     return { ...proof, notTested, deliveries: struck.map(deliveryName), ...(counts && { later }) };
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
@@ -181,6 +180,7 @@ function unmoved(
   { streams }: TrialFault['expected'],
   { tested = [] }: Proof,
 ): string[] {
+  if (point.fault !== 'consumerStepDown') return [];
   const { name = '', durables = [] } = streams.find((each) => each.name === point.stream) ?? {};
   return durables.map((each) => stepDownOf(name, each)).filter((each) => !tested.includes(each));
 }
