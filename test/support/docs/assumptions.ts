@@ -129,7 +129,11 @@ const CLIENT: readonly Assumption[] = [
   { what: 'given several servers, it tries refused logins again and again', source: 'nats 2.29' },
   { what: 'by itself it notices a server that hangs after minutes', source: 'nats 2.29' },
   { what: 'it asks the DNS alone unless `resolve` is false', source: 'nats 2.29' },
-  { what: '`options`, `protocol.servers` and `protocol.transport` exist', source: 'nats 2.29' },
+  { what: 'it leaves the socket of an attempt open if that takes too long', source: 'nats 2.29' },
+  {
+    what: '`options` and the `servers`, `transport` and `prepare` of `protocol` exist',
+    source: 'nats 2.29',
+  },
 ];
 
 function range(leastMs: number, mostMs: number): string {
