@@ -174,6 +174,11 @@ export function filled(pattern: string, token: string, isNumbered = false): stri
   return pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, next);
 }
 
+/** Whether it also matches longer subjects. */
+export function isOpenEnded(pattern: string): boolean {
+  return pattern.split('.').at(-1) === '>';
+}
+
 /** A stream without subjects takes those of its name. */
 export function patternsOf({ name, subjects }: StreamConfig): string[] {
   return Array.isArray(subjects) && subjects.length > 0 ? subjects.map(String) : [name];

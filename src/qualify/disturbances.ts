@@ -129,9 +129,8 @@ export class Disturbances {
   }
 
   /** Whether a fault itself can have been in effect between these times, without what follows it. */
-  isStruck(fromMs: number, untilMs: number): boolean {
-    return this.#meetsUpset(fromMs - SEEN_WITHIN_MS, untilMs + SEEN_WITHIN_MS);
-  }
+  readonly isStruck = (fromMs: number, untilMs: number): boolean =>
+    this.#meetsUpset(fromMs - SEEN_WITHIN_MS, untilMs + SEEN_WITHIN_MS);
 
   #meetsUpset(fromMs: number, untilMs: number): boolean {
     return [...this.#upsets.values()].some(

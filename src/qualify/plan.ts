@@ -21,6 +21,7 @@ import {
   filled,
   hasSources,
   inputsOf,
+  isOpenEnded,
   isQueue,
   originsOf,
   patternsOf,
@@ -355,7 +356,7 @@ function examplesOf(pattern: string): string[] {
 
 /** A subject that only a `>` matches. */
 function deeperOf(filter: string): string[] {
-  return filter.endsWith('>') ? [`${filled(filter, 'b')}.x`] : [];
+  return isOpenEnded(filter) ? [`${filled(filter, 'b')}.x`] : [];
 }
 
 function planFaults(

@@ -8,7 +8,7 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import type { Entrance, Entrances } from './entrances.js';
-import { filled, FULL_REFUSAL } from './config.js';
+import { filled, isOpenEnded, FULL_REFUSAL } from './config.js';
 import {
   headerBytesOf,
   idHeaderOf,
@@ -229,10 +229,11 @@ export class Publisher {
     const nth = this.#published++;
     const subject = this.#prng.pick('subject', subjects);
     if (wildcards.length === 0 || !(wantsUnique || nth % UNIQUE_EVERY === 0)) return subject;
-    // It begins like a subject of the load, and every second one goes deeper where a `>` allows that.
+    // It begins like a subject of the load. Where a `>` allows that, every second one lies below one.
     const pattern = this.#prng.pick('wildcard', wildcards);
-    const deeper = pattern.endsWith('>') && nth % 2 === 1 ? '.x' : '';
-    return filled(pattern, `a-once${nth}`, true) + deeper;
+    return isOpenEnded(pattern) && nth % 2 === 1
+      ? `${filled(pattern, 'a')}.once${nth}`
+      : filled(pattern, `a-once${nth}`, true);
   }
 
   /** Publishes a small message for a workload. */

@@ -17,7 +17,7 @@ import type { Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import type { ReportedCopy } from './misreports.js';
-import type { Watched } from './sightings.js';
+import { countBelow, windowOf, type Watched } from './sightings.js';
 import { SourceCounts } from './source-counts.js';
 import { removalOf } from './source-limits.js';
 
@@ -37,6 +37,8 @@ export interface SourcesExpectation extends Pick<Watched, 'sightings' | 'strays'
   readonly subjectOf: (message: Published) => string | null;
   /** Whether it or a source writes delete markers, which take sequences and leave holes. */
   readonly hasMarkers: boolean;
+  /** Whether a fault can have made it fetch again what it had removed. */
+  readonly mayCopyAgain?: boolean;
   /** Messages that were acknowledged before this time must have arrived. So must those that a copy has passed. */
   readonly dueMs: number;
 }
@@ -99,7 +101,8 @@ export function checkSources(
   pushAll(differences, wrongIn(earlier, earlier));
   const tail = { ...earlier, held: new Map([...expectation.strays].sort(([a], [b]) => a - b)) };
   if (!differences.some(({ symptom }) => symptom === 'shifted'))
-    for (const source of expectation.sources) pushAll(differences, reorderedIn(tail, source));
+    for (const source of expectation.sources)
+      pushAll(differences, reorderedIn(tail, source, expectation.mayCopyAgain));
   const mayGo = removalOf(expectation, null)([]);
   const keepsAll =
     !expectation.hasMarkers &&
@@ -180,12 +183,29 @@ function wrongIn({ server, held }: Copy, other: Copy): Difference[] {
   });
 }
 
-function reorderedIn({ server, held }: Copy, { name, selected, found }: Source): Difference[] {
-  const own = new Set<Published | null>(selected);
-  const seqs = [...new Set(held.values())].flatMap((each) =>
-    own.has(each) ? (each!.seq ?? found.get(each!) ?? []) : [],
-  );
-  const { length: amount, 0: first } = seqs.filter((seq, at) => seq < (seqs[at - 1] ?? 0));
+/** @param mayCopyAgain  a message may then be the repetition of one that nobody read at its place */
+function reorderedIn(
+  { server, held }: Copy,
+  { name, selected, found }: Source,
+  mayCopyAgain = false,
+): Difference[] {
+  const unseen = new Set<Published | null>(selected);
+  const own = [...held].flatMap(([place, each]) => {
+    const seq = unseen.delete(each) ? (each!.seq ?? found.get(each!)) : undefined;
+    return seq === undefined ? [] : { place, seq };
+  });
+  const places = [...held.keys()];
+  let furthest = 0;
+  const reached = own.map(({ seq }) => (furthest = Math.max(furthest, seq)));
+  const mayBeRepeated = (seq: number): boolean => {
+    const next = countBelow(reached, seq);
+    const between = { first: (own[next - 1]?.place ?? 0) + 1, last: own[next]!.place - 1 };
+    const { from, to } = windowOf(places, between);
+    return mayCopyAgain && to - from <= between.last - between.first;
+  };
+  const { length: amount, 0: first } = own
+    .map(({ seq }) => seq)
+    .filter((seq, at) => seq < (own[at - 1]?.seq ?? 0) && !mayBeRepeated(seq));
   if (first === undefined) return [];
   const what = `${counted(amount, 'message')} of ${name} after a later one`;
   const text = `${server} holds ${what}, the first is ${grouped(first)} there`;

@@ -195,6 +195,7 @@ export class StreamCopies {
         sightings: watch.sightings,
         strays: watch.strays,
         hasMarkers,
+        mayCopyAgain: this.#stream.mayCopyAgain && this.#options.disturbances.isUpset(0, Infinity),
         dueMs: this.#recovery.beganMs,
       },
       copies,

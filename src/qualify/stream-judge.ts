@@ -205,7 +205,10 @@ export class StreamJudge {
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#pauses(checked),
-      ...this.#disorders(seen?.held.keys() ?? []),
+      ...this.stream.watch.order.obstacles(
+        seen?.held.keys() ?? [],
+        this.#options.disturbances.isStruck,
+      ),
     ]);
     pushAll(
       this.#obstacles,
@@ -273,18 +276,6 @@ export class StreamJudge {
     const reasons = mergedReasons(this.#earlier, [undecided(text)]);
     const result = this.#result(decide(reasons, []), reasons, null);
     return { result, reasons, works: false, isSound: false, lastLook: () => Promise.resolve([]) };
-  }
-
-  /** A copy that forgets can store other messages under the same sequences. */
-  #disorders(held: Iterable<number>): Obstacle[] {
-    const { watch, mayForget } = this.stream;
-    const { disturbances } = this.#options;
-    const mayRenumber = (fromMs: number): boolean =>
-      hasSources(this.stream.config) && mayForget(fromMs, Infinity);
-    return watch.order.obstacles(
-      held,
-      (fromMs, untilMs) => disturbances.isStruck(fromMs, untilMs) || mayRenumber(fromMs),
-    );
   }
 
   #pauses({ removedMs }: Checked): Obstacle[] {

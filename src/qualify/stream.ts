@@ -116,8 +116,6 @@ export class TestedStream {
   readonly untested: string[] = [];
   /** The delete markers that were read, by sequence. */
   readonly markers = new Map<number, Marker>();
-  /** Whether its only copy can have lost its latest state between two times. */
-  readonly mayForget: Context['mayForget'];
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
@@ -142,7 +140,6 @@ export class TestedStream {
       shared.disturbances
         .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
         .some(({ server }) => this.watch.sightings.has(server));
-    this.mayForget = mayForget;
     const acknowledged = hasSources(config) ? null : this.ledger.acknowledged;
     this.places = new Places({ acknowledged, mayForget });
     this.#selections =

@@ -10,7 +10,7 @@ import { proven, type Obstacle } from './symptoms.js';
 const PART = 'ephemeral consumer';
 
 /** Times are milliseconds since 1970. */
-export interface Tailed {
+interface Tailed {
   readonly seq: number;
   readonly atMs: number;
 }
@@ -18,7 +18,7 @@ export interface Tailed {
 export class TailOrder {
   readonly #jumps: (readonly [Tailed, Tailed])[] = [];
 
-  /** Call it with two deliveries whose numbers follow each other. */
+  /** Call it with two deliveries whose numbers follow each other, or with the start and the first one. */
   note(before: Tailed, after: Tailed): void {
     if (after.seq !== before.seq + 1) this.#jumps.push([before, after]);
   }

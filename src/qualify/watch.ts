@@ -16,7 +16,7 @@ import { replicasOf } from './config.js';
 import { foundInDelivery, foundInStore } from './ledger.js';
 import type { Identify, Ledger, Published } from './ledger.js';
 import type { Report, Sighting, Watched } from './sightings.js';
-import { TailOrder, type Tailed } from './tail-order.js';
+import { TailOrder } from './tail-order.js';
 
 /** A wider range of sequences is not asked for in detail. */
 const RANGE_MAX = 50_000;
@@ -86,11 +86,11 @@ export class StreamWatch implements Watched {
   /** Reads from this sequence on. Resolves after the signal. */
   tail(reader: JetStreamAdmin, from: number, signal: AbortSignal): Promise<void> {
     const { name: stream, identify } = this.#options;
-    let before: Tailed;
-    const take = (received: Received, follows: boolean): void => {
+    let latestMs = Date.now();
+    const take = (received: Received, follows: number | null): void => {
       const own = { seq: received.seq, atMs: Date.now() };
-      if (follows) this.order.note(before, own);
-      before = own;
+      if (follows !== null) this.order.note({ seq: follows, atMs: latestMs }, own);
+      latestMs = own.atMs;
       const message = identify(foundInDelivery(received));
       this.#note(received.seq, message);
       if (message) this.held.add(received.seq);

@@ -15,33 +15,35 @@ const INACTIVE_MS = 5_000;
 /**
  * Resolves after the signal.
  *
- * @param onMessage  `follows`: the message before it had the same consumer, and the delivery number before its own
+ * @param onMessage  also gets the sequence that it has to follow; null: a delivery in between was lost
  */
 export async function tailUntil(
   admin: JetStreamAdmin,
   { stream, from }: { readonly stream: string; readonly from: number },
-  onMessage: (message: Received, follows: boolean) => void,
+  onMessage: (message: Received, follows: number | null) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const { connection } = admin;
   const fields = new ReplySubject();
   let startSeq = from;
   let frames = 0;
-  /** Of the current consumer; null: it has delivered nothing. */
-  let latest: number | null;
+  /** The number of the current consumer's latest delivery. */
+  let latest: number;
   const callback = (error: unknown, message: Msg): void => {
     if (error !== null) return;
     frames++;
     const { subject, data, headers, reply = '' } = message;
     if (fields.read(Buffer.from(reply)) !== null) return answerStatus(connection, message);
     const { seq, timestamp, deliverySeq } = fields;
-    const follows = latest === deliverySeq - 1;
+    // On a replica that is behind, a consumer may begin before its start.
+    const before = latest === 0 ? Math.min(startSeq, seq) - 1 : startSeq - 1;
+    const follows = latest === deliverySeq - 1 ? before : null;
     latest = deliverySeq;
     startSeq = seq + 1;
     onMessage({ subject, data, headers, seq, timestamp }, follows);
   };
   while (!signal.aborted && !connection.isClosed()) {
-    latest = null;
+    latest = 0;
     const deliverSubject = createInbox();
     const inbox = connection.subscribe(deliverSubject, { callback });
     const times = { heartbeatMs: HEARTBEAT_MS, inactiveMs: INACTIVE_MS };

@@ -6,6 +6,7 @@
 import { getOrInsert, maxOf, minOf } from '../../base/collections.js';
 import { counted } from '../../base/text.js';
 import type { Published } from '../ledger.js';
+import type { Copy } from '../losses.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { hasLimits, ownSubject, revivedIn, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
@@ -64,27 +65,29 @@ class Rollups implements Client {
     const copies = seen.copies.filter(({ upTo }) => upTo >= last);
     return [
       ...revivedIn({ ...seen, copies }, 'a rollup', (seq, { subject }) => seq < lastOn(subject)),
-      ...proven('lost', 'rollups', this.#emptied(seen), (subject, amount) => {
-        const what = `the messages of ${counted(amount, 'subject')} without storing its rollup`;
-        return `it has removed ${what}, the first is ${subject}`;
-      }),
+      ...seen.copies.flatMap((copy) =>
+        proven('lost', 'rollups', this.#halfRemoved(copy, seen, lastOn), ({ subject }, amount) => {
+          const what = `${counted(amount, 'message')} for a rollup that it has not stored`;
+          return `${copy.server} has removed ${what}, the first on ${subject}`;
+        }),
+      ),
     ];
   }
 
   /** An unanswered rollup may have happened or not, but not by half. A purge would have taken the older messages too. */
-  #emptied({ copies, seqOf }: Seen): string[] {
+  #halfRemoved(
+    { held, upTo }: Copy,
+    { seqOf }: Seen,
+    lastOn: (subject: string) => number,
+  ): Published[] {
     const { configs, ledger } = this.#context;
-    if (hasLimits(configs()) || copies.some(({ upTo }) => upTo < Infinity)) return [];
-    const held = copies.flatMap((copy) => [...copy.held]);
-    const kept = new Set(held.map(([, message]) => message?.subject));
-    const first = minOf(held.map(([seq]) => seq));
-    const isHalfDone = (subject: string, own: readonly Published[]): boolean =>
-      !kept.has(subject) &&
-      seqOf(own.at(-1)!) === null &&
-      ledger.messages.some((each) => each.subject === subject && (each.seq ?? 0) > first);
-    return [...this.#rollups].flatMap(([subject, own]) =>
-      isHalfDone(subject, own) ? subject : [],
-    );
+    if (hasLimits(configs()) || upTo < Infinity) return [];
+    const first = minOf(held.keys());
+    return ledger.messages.filter(({ subject, seq }) => {
+      const latest = this.#rollups.get(subject)?.at(-1);
+      if (seq === null || latest === undefined || seqOf(latest) !== null) return false;
+      return seq > Math.max(first, lastOn(subject)) && !held.has(seq);
+    });
   }
 
   async #step(): Promise<string | null> {

@@ -151,6 +151,9 @@ it.each([
 it.each([
   [[0, 1], []],
   [[1, 0], ['shifted']],
+  // Null stands for a sequence that nobody read. Its message may have been fetched again.
+  [[null, 1, 0], []],
+  [[1, null, 0], ['shifted']],
 ])('messages that a limit has removed were read in the order %j', (order, symptoms) => {
   const selected = [1, 2].map((seq) => ({ ...UNANSWERED, id: seq, seq, acknowledgedMs: 1 }));
   const expectation = {
@@ -158,7 +161,8 @@ it.each([
     periods: [{ facts: factsOfConfig({ name: 'ALL', max_age: 1 }), fromMs: 0, untilMs: 100 }],
     subjectOf: ({ subject }: Published) => subject,
     sightings: new Map(),
-    strays: new Map(order.map((nth, at) => [at + 1, selected[nth]!])),
+    strays: new Map(order.flatMap((nth, at) => (nth === null ? [] : [[at + 1, selected[nth]!]]))),
+    mayCopyAgain: true,
     hasMarkers: false,
     dueMs: 100,
   };

@@ -315,8 +315,10 @@ export class Model {
       return { error: { code: 400, err_code: 10_111 } };
     const isCutShort =
       header('Rollup') !== '' && earlier.length > 0 && this.isLossy && this.#last > 20;
-    if (isCutShort && this.#has('purges for a rollup that it does not store'))
+    if (isCutShort && this.#has('purges for a rollup that it does not store')) {
+      this.messages.set(earlier.at(-1)!.seq, earlier.at(-1)!);
       return { error: { code: 503, err_code: 10_008 } };
+    }
     const ttlMs = 1_000 * Number.parseInt(header('TTL')) || Infinity;
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : ttlMs);
