@@ -6,7 +6,7 @@ import { isDurable, listConsumers } from '../../../testbed/client.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { isAdvisory } from '../proxy/subjects.js';
-import { HTTP, inputsIn, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
+import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
 import { silentSourcesOf } from './silent-sources.js';
@@ -101,9 +101,7 @@ export async function observeBaseline({
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
-      isLate: inputsIn(traffic.steps).some(
-        ({ service, atMs }) => !names.includes(service) && atMs < readyMs,
-      ),
+      isLate: traffic.steps.some(({ service, atMs }) => !names.includes(service) && atMs < readyMs),
       expiriesMs: new Map(
         [...consumers, ...created]
           .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))

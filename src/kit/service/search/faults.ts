@@ -303,7 +303,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: anotherLeads,
     happens:
       "The leaders of a stream's consumers step down, during work and while each reader is idle, also once each has had a message.",
-    shows: 'Other servers led. A pass names a durable that never stepped down.',
+    shows:
+      'Other servers led. A pass names a consumer that did not step down after its first message.',
     finds: 'It stops consuming, as after "409 Leadership Change".',
   }),
   dependencyOutage: row({
@@ -354,7 +355,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     happens:
       "Each server in turn, those with the service's connections first, enters lame-duck mode and starts again, " +
       '[also as another version](#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, it arrives after the first notice, which the proxy gives up to 10 s ahead of the server.',
-    shows: 'The service moved, and finished a message while its server stayed away.',
+    shows:
+      'The service moved, and finished a message while its server stayed away. A pass names one that moved only once.',
     finds:
       'It does not move to another server, or only once. One that tries only the old server five times and for 10 s has failed.',
   }),

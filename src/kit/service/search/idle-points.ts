@@ -4,7 +4,7 @@ import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
-import type { Point, PointFinder } from './goal.js';
+import type { Goal, Point, PointFinder } from './goal.js';
 import { pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn, sitesIn, sourcesIn } from './sites.js';
@@ -80,33 +80,74 @@ export const forAnExpiry: Choice = (early, service, baseline, options) => {
   const own = deliveries.filter(({ stream, consumer }) =>
     expiring.includes(`${stream!}.${consumer!}`),
   );
-  const stored = (own.length > 0 ? own : deliveries).flatMap((step) => numberOf(step) ?? []);
-  const spare = stored.filter((number) => number > early.nth && number < baseline.sentByTest);
-  // Its first message may be what creates the consumer.
-  const later = spare.filter((number) => number > minOf(stored));
-  const next = minOf(later.length > 0 ? later : spare);
-  return [next > early.nth + 1 && next < Infinity ? idleBefore(next, service, baseline) : early];
+  const sources = sourcesIn(own.length > 0 ? own : deliveries, baseline.streams);
+  const holds = sources.map(({ steps }) => {
+    const begun = begunWith(steps[0]!, early.nth, service, baseline);
+    const spare = steps
+      .flatMap((step) => numberOf(step) ?? [])
+      .filter((number) => number > early.nth && number < baseline.sentByTest);
+    // Its first message may be what creates the consumer.
+    const later = spare.filter((number) => number > begun);
+    const next = minOf(later.length > 0 ? later : spare);
+    if (next < Infinity) return next;
+    return begun < baseline.sentByTest ? Math.max(begun, early.nth) + 1 : early.nth + 1;
+  });
+  const points = [...new Set(holds)].map((hold) =>
+    hold > early.nth + 1 ? idleBefore(hold, service, baseline) : early,
+  );
+  return points.length > 0 ? points : [early];
 };
 
-/** A consumer may be created only by a later message, so one point follows the latest of their first messages. */
+/**
+ * The number of the test's message by which a consumer has made its first delivery. If that delivery is
+ * of an early message, that message may have waited for the consumer.
+ */
+function begunWith(
+  first: Step,
+  early: number,
+  { steps }: KnownService,
+  baseline: Baseline,
+): number {
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  const own = numberOf(first) ?? 0;
+  if (own > early) return own;
+  const inputs: readonly Step[] = inputsIn(steps);
+  return maxOf(inputs.slice(0, inputs.indexOf(first) + 1).map((step) => numberOf(step) ?? 0));
+}
+
+/**
+ * A consumer may be created or read only after a later message, so one point follows their first deliveries.
+ * If all of a stream begin late, the earlier points may find none, and one proof is enough.
+ */
 export function alsoAfterEachConsumer(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
     if ('cause' in goals) return goals;
     const { baseline } = setting;
-    const numberOf = numbersOf(baseline.services, baseline.sends);
-    const added = goals.flatMap(({ points: [point] }) => {
+    const late = goals.flatMap(({ points: [point] }) => {
       const service = baseline.services.find(({ name }) => name === point?.service);
       if (service === undefined || point?.at !== 'idle') return [];
-      const inputs = inputsIn(service.steps);
-      const firsts = sourcesIn(inputs, baseline.streams)
+      const firsts = sourcesIn(inputsIn(service.steps), baseline.streams)
         .filter(({ source }) => source.stream === point.stream)
-        .map(({ steps }) => numberOf(steps[0]!) ?? 0);
-      const number = maxOf(firsts);
-      const isLater = firsts.length > 1 && number > point.nth! && number < baseline.sentByTest;
-      return isLater ? { ...point, ...idleBefore(number + 1, service, baseline) } : [];
+        .map(({ steps }) => begunWith(steps[0]!, point.nth!, service, baseline));
+      const number = maxOf(firsts.filter((each) => each < baseline.sentByTest));
+      if (number <= point.nth!) return [];
+      const later = { ...point, ...idleBefore(number + 1, service, baseline) };
+      const isShared = baseline.services.some(
+        (each) =>
+          each !== service && inputsIn(each.steps).some(({ stream }) => stream === point.stream),
+      );
+      return { later, isOnly: !isShared && minOf(firsts) > point.nth! };
     });
-    return [...goals, ...added.map((point) => ({ points: [point] }))];
+    const isMerged = ({ points: [point] }: Goal): boolean =>
+      late.some(({ later, isOnly }) => isOnly && later.stream === point?.stream);
+    const added = late.map(({ later, isOnly }): Goal => {
+      const earlier = goals
+        .flatMap(({ points }) => points)
+        .filter(({ stream }) => stream === later.stream);
+      return { points: [...(isOnly ? earlier : []), later] };
+    });
+    return [...goals.filter((goal) => !isMerged(goal)), ...added];
   };
 }
 

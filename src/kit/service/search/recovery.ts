@@ -127,7 +127,7 @@ export class Recovery {
   }
 
   /** Whether the consumer of this delivery has given any service a message. */
-  hasSeen({ stream, consumer }: Step): boolean {
+  hasSeen({ stream, consumer }: Pick<Step, 'stream' | 'consumer'>): boolean {
     return [...this.#sources.values()].some(
       ({ last }) => last.stream === stream && last.consumer === consumer,
     );

@@ -10,7 +10,7 @@ import type { SharedServers } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';
 import type { Expected } from './armed-fault.js';
 import { observeBaseline, type Baseline } from './baseline.js';
-import { stepDownOf } from './effects/step-down.js';
+import { missedConsumers } from './missed-consumers.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
@@ -167,22 +167,15 @@ function proofOf(
     const counts = needsWork || !isOutage(point.fault);
     const { step, circumstances } = armed!;
     const struck = step?.consumer === undefined ? circumstances.inHand : [step];
-    const notTested = [...proof.notTested, ...unseen, ...unmoved(point, expected, proof)];
+    const notTested = [
+      ...proof.notTested,
+      ...unseen,
+      ...missedConsumers(point, expected, proof, setup.arm),
+    ];
     return { ...proof, notTested, deliveries: struck.map(deliveryName), ...(counts && { later }) };
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
   return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);
-}
-
-/** A consumer may not have existed yet. */
-function unmoved(
-  point: FaultPoint,
-  { streams }: TrialFault['expected'],
-  { tested = [] }: Proof,
-): string[] {
-  if (point.fault !== 'consumerStepDown') return [];
-  const { name = '', durables = [] } = streams.find((each) => each.name === point.stream) ?? {};
-  return durables.map((each) => stepDownOf(name, each)).filter((each) => !tested.includes(each));
 }
 
 /** Whether a request came a second time before its reply. */

@@ -104,9 +104,21 @@ export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
     if (points.length === 0) return noWork(baseline);
     const goals = baseline.streams
       .filter((each) => (replicated === 'stream' ? each.isReplicated : each.hasReplicatedConsumer))
-      .flatMap(({ name: stream }) => points.map((point) => ({ points: [{ stream, ...point }] })));
+      .flatMap(({ name: stream }) =>
+        (comesLate(stream, baseline) && points.length > 1 ? points.slice(1) : points).map(
+          (point) => ({ points: [{ stream, ...point }] }),
+        ),
+      );
     return goals.length > 0 ? goals : absent(`no ${replicated} has several replicas`);
   };
+}
+
+/** Whether only services that start late read it. It or its consumers may not exist before. */
+function comesLate(stream: string, { services }: Baseline): boolean {
+  const readers = services.filter(({ steps }) =>
+    inputsIn(steps).some((each) => each.stream === stream),
+  );
+  return readers.length > 0 && readers.every(({ isLate }) => isLate === true);
 }
 
 /** Only an idle reader is sure to have a pull request open, which the old leader ends with a status. */

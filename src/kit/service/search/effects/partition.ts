@@ -6,7 +6,6 @@ import { counted, duration, listed } from '../../../../base/text.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes } from '../../../../io/waits.js';
 import { filtersOf, listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
-import { matches } from '../../../../verify/selection.js';
 import type { Service } from '../../service.js';
 import { expiryMsOf, longestExpiryMs } from '../expiry.js';
 import {
@@ -106,10 +105,15 @@ export function outlasted(partition: Partition, { service }: Injection): Proof {
   }
   if (expiry.due.length === 0) return missed('noEffect', 'it had no consumer that expires');
   return expiry.left.length === 0
-    ? proved(
-        `its consumer expired within ${length}`,
-        expiry.quiet.map((stream) => `a message that ${stream} stores while its consumer is gone`),
-      )
+    ? {
+        ...proved(
+          `its consumer expired within ${length}`,
+          expiry.quiet.map(
+            (stream) => `a message that ${stream} stores while its consumer is gone`,
+          ),
+        ),
+        tested: expiry.due.map(expiryOf),
+      }
     : missed('noEffect', `${plain(listed(expiry.left))} had not expired after ${length}`);
 }
 
@@ -152,19 +156,31 @@ async function outlastConsumers(on: Injection): Promise<Expiry> {
     const names = await consumerNames(on);
     left = left.filter((name) => names.includes(name));
   }
-  const streams = [...new Set([...due.keys()].map((name) => name.split('.')[0]!))];
-  const lastSeqs = (): Promise<number[]> => Promise.all(streams.map((each) => lastSeqOf(each, on)));
+  const consumers = [...due.values()];
+  const lastSeqs = (): Promise<number[]> => Promise.all(consumers.map((each) => lastFor(each, on)));
   const before = await lastSeqs();
-  const sent = gate.letOneThrough();
-  if (sent !== null) await passes(LOOK_EVERY_MS, parts.signal);
+  if (gate.letOneThrough() !== null) await passes(LOOK_EVERY_MS, parts.signal);
   const after = await lastSeqs();
   for (const end of ends) await end();
-  const isPassedBy = ({ stream, info }: ListedConsumer): boolean =>
-    sent?.destination?.stream === stream &&
-    !filtersOf(info).some((filter) => matches(filter, sent.destination!.subject));
-  const passed = [...due.values()].filter(isPassedBy).map(({ stream }) => stream);
-  const quiet = streams.filter((each, at) => after[at] === before[at] || passed.includes(each));
-  return { due: [...due.keys()], left, quiet };
+  const quiet = consumers.filter((_, at) => after[at]! <= before[at]!).map(({ stream }) => stream);
+  return { due: [...due.keys()], left, quiet: [...new Set(quiet)] };
+}
+
+/** The last sequence that its filters select. */
+async function lastFor({ stream, info }: ListedConsumer, on: Injection): Promise<number> {
+  const seqs = filtersOf(info).map(async (filter) => {
+    if (filter === '>') return await lastSeqOf(stream, on);
+    const last = await on.parts.client.requestWithRetries((admin) =>
+      admin.lastMessage(stream, filter),
+    );
+    return last?.seq ?? 0;
+  });
+  return maxOf(await Promise.all(seqs));
+}
+
+/** @param key  `STREAM.name` */
+export function expiryOf(key: string): string {
+  return `the expiry of the consumer ${plain(key)}`;
 }
 
 async function refuse(service: Service): Promise<() => Promise<void>> {

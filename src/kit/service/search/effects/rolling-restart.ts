@@ -33,6 +33,8 @@ interface RollingRestart extends Observed {
   readonly left: ReadonlySet<string>;
   readonly moved: ReadonlySet<string>;
   readonly worked: ReadonlySet<string>;
+  /** Those of which an instance moved twice. */
+  readonly movedAgain: ReadonlySet<string>;
   /** The services of which a connection stayed without a server. */
   readonly partly: ReadonlySet<string>;
   /** The streams and consumers that were away with a server. */
@@ -55,6 +57,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     new Set<string>(),
     new Set<string>(),
   ];
+  const moves: Service[] = [];
   let metNotice: boolean | null = null;
   for (const server of inTurn(on)) {
     const hit = services.filter(({ proxies }) => proxies.connected.includes(server));
@@ -74,6 +77,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     for (const [at, service] of movers.entries()) {
       if (service.proxies.connections < counts[at]!) partly.add(service.group);
       moved.add(service.group);
+      moves.push(service);
       if (away.length > 0 || parts.traffic.isOpaque || worked.has(service.group)) continue;
       const team = [service, ...siblingsOf(service, services)];
       const isMet = (): boolean =>
@@ -90,6 +94,9 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     endedMs: Date.now(),
     left,
     moved,
+    movedAgain: new Set(
+      moves.filter((each, at) => moves.indexOf(each) < at).map(({ group }) => group),
+    ),
     worked,
     partly,
     single,
@@ -97,7 +104,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
   };
 }
 
-/** A server with clients comes next, so that each of them has to move a second time. */
+/** A server with clients comes next, so that they have to move a second time. */
 function* inTurn({ services, parts }: Injection): Generator<string> {
   const left = [...parts.servers];
   const isUsed = (server: string): boolean =>
@@ -140,7 +147,7 @@ async function sendAfterNotice(
 
 /** @internal */
 export function workedElsewhere(seen: RollingRestart, { point }: Injection): Proof {
-  const { left, moved, worked, partly, single, metNotice } = seen;
+  const { left, moved, movedAgain, worked, partly, single, metNotice } = seen;
   if (left.size === 0) return missed('noEffect', 'no service was connected');
   const stayed = [...left].filter((name) => !moved.has(name));
   const idle = [...moved].filter((name) => !worked.has(name));
@@ -148,11 +155,24 @@ export function workedElsewhere(seen: RollingRestart, { point }: Injection): Pro
   const notTested = [
     ...(stayed.length === 0 ? [] : [`a move to another server by ${listed(stayed)} (one URL)`]),
     ...Array.from(partly, (name) => `a connection of ${name} that did not move to another server`),
-    ...(idle.length === 0 ? [] : [`work of ${listed(idle)} while a server is away${why}`]),
+    ...idle.map((name) => workOf(name) + why),
+    ...[...moved].filter((name) => !movedAgain.has(name)).map(secondMoveOf),
     ...(point.amidMessages === true && !metNotice ? [AFTER_NOTICE] : []),
   ];
-  if (worked.size > 0) return proved('it worked while its server was away', notTested);
-  return proved(moved.size > 0 ? 'it moved to another server' : 'it lost its server', notTested);
+  const tested = [...[...worked].map(workOf), ...[...movedAgain].map(secondMoveOf)];
+  const least = moved.size > 0 ? 'it moved to another server' : 'it lost its server';
+  return {
+    ...proved(worked.size > 0 ? 'it worked while its server was away' : least, notTested),
+    tested,
+  };
+}
+
+function workOf(service: string): string {
+  return `work of ${service} while a server is away`;
+}
+
+function secondMoveOf(service: string): string {
+  return `a second move of ${service} to another server`;
 }
 
 /** Waits until it has as many connections as before. Errors: checkFailed, timeout. */

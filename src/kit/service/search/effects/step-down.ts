@@ -16,7 +16,7 @@ import {
 
 interface StepDown extends Observed {
   readonly leaders: readonly { readonly before: string; readonly after: string }[];
-  /** The consumers that stepped down, as `stepDownOf` words them. */
+  /** Those of the consumers that had given a message, as `stepDownOf` words them. */
   readonly moved?: readonly string[];
 }
 
@@ -31,12 +31,15 @@ export async function stepDownConsumers(on: Injection): Promise<StepDown> {
   const all = await asHarness(on.parts.client.requestWithRetries(listConsumers));
   const own = all.filter((each) => each.stream === stream.name && isReplicated(each.info));
   const consumers = own.map(({ name }) => stream.consumer(name));
-  const moved = own.map(({ name }) => stepDownOf(stream.name, name));
+  const read = own.filter(({ name }) =>
+    on.recovery.hasSeen({ stream: stream.name, consumer: name }),
+  );
+  const moved = read.map(({ name }) => stepDownOf(stream.name, name));
   return { ...(await asHarness(stepDown(consumers, on))), moved };
 }
 
 export function stepDownOf(stream: string, consumer: string): string {
-  return `a step-down of the consumer ${plain(consumer)} of ${plain(stream)}`;
+  return `a step-down of the consumer ${plain(consumer)} of ${plain(stream)} after its first message`;
 }
 
 export function anotherLeads({ leaders, moved = [] }: StepDown): Proof {

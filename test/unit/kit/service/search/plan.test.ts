@@ -12,6 +12,7 @@ import { missed, proved, type Proof } from '../../../../../src/kit/service/searc
 import { planSearch, type PlanOptions } from '../../../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../../../src/kit/service/search/publish-sites.js';
 import type { Trial } from '../../../../../src/kit/service/search/report.js';
+import { missedConsumers } from '../../../../../src/kit/service/search/missed-consumers.js';
 import { resultLines } from '../../../../../src/kit/service/search/result-lines.js';
 import { deliveryOf, stepsOf, type Handled } from '../../../../support/nats/steps.js';
 
@@ -754,6 +755,21 @@ describe('a second consumer gets the sixth message and the tenth', () => {
   it('it steps down after its first one, which may have created it', () => {
     const point = pointsOf(baseline, 'consumerStepDown').at(-1);
     expect(point).toMatchObject({ stream: 'IN', at: 'idle', hold: 7 });
+  });
+
+  it('it steps down as late if its first one is an early message that waited for it', () => {
+    const sends = ['in.paid', ...messages.map(({ subject }) => subject).toSpliced(5, 1)];
+    const point = pointsOf({ ...baseline, sends }, 'consumerStepDown').at(-1);
+    expect(point).toMatchObject({ at: 'idle', hold: 7 });
+  });
+
+  it.each([
+    [{ fault: 'consumerStepDown', stream: 'IN' }, 'refunds of IN after its first message'],
+    [{ fault: 'partition', service: 'shop', at: 'idle' }, 'the expiry of the consumer IN.refunds'],
+  ] as const)('a pass names it if %j has missed it', (point, text) => {
+    const missed = missedConsumers(point, baseline, proved(''), {});
+    expect(missed.at(-1)).toContain(text);
+    expect(missedConsumers(point, baseline, { ...proved(''), tested: missed }, {})).toEqual([]);
   });
 });
 
