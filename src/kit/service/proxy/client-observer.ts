@@ -116,9 +116,13 @@ export class ClientObserver implements ConnectionObserver {
     return this.#refused;
   }
 
-  /** Whether it has ever pulled from this consumer, or received a message of it. */
+  /** Whether it has ever created this consumer, pulled from it, or received a message of it. */
   reads(stream: string, consumer: string): boolean {
     return this.#consumers.has(`${stream}.${consumer}`);
+  }
+
+  hasPulled(stream: string, consumer: string): boolean {
+    return this.#pulled.has(`${stream}.${consumer}`);
   }
 
   /** Whether it has ever pulled or joined a queue group. */

@@ -1,5 +1,5 @@
 /** Requires work of a service, as far as the test has any for it. */
-import { numberOf } from '../../../base/json.js';
+import { numberOf, objectOf } from '../../../base/json.js';
 import { plain } from '../../../base/one-line.js';
 import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import { seenInError, type Look } from '../../../testbed/until.js';
@@ -66,6 +66,12 @@ function presentOf(
   all: readonly ListedConsumer[],
   traffic: Traffic,
 ): ListedConsumer[] {
-  const own = all.filter(({ stream, name }) => proxies.observer.reads(stream, name));
+  const { observer } = proxies;
+  // It may have created a consumer for a service that starts later.
+  const isUnread = ({ stream, name, info }: ListedConsumer): boolean =>
+    objectOf(info['config'])['deliver_subject'] === undefined &&
+    numberOf(objectOf(info['delivered'])['consumer_seq']) === 0 &&
+    !observer.hasPulled(stream, name);
+  const own = all.filter((each) => observer.reads(each.stream, each.name) && !isUnread(each));
   return withoutReplaced(own, traffic.earlierConsumers);
 }

@@ -1,11 +1,12 @@
 /** The points of outages: during the work of a service, while it is idle, and before any work. */
 import { listed } from '../../../base/text.js';
-import { inputsIn } from '../proxy/traffic.js';
+import { matches } from '../../../verify/selection.js';
+import { inputsIn, type Step } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
 import { absent, placeIn, type Absence, type Point, type PointFinder } from './goal.js';
-import { siteText, sitesIn, sourcesIn, type Source } from './sites.js';
+import { siteText, sitesIn, sourcesIn, type KnownStream, type Source } from './sites.js';
 
 /** Each costs a long outage. */
 const SOURCES_MAX = 3;
@@ -104,21 +105,27 @@ export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
     if (points.length === 0) return noWork(baseline);
     const goals = baseline.streams
       .filter((each) => (replicated === 'stream' ? each.isReplicated : each.hasReplicatedConsumer))
-      .flatMap(({ name: stream }) =>
-        (comesLate(stream, baseline) && points.length > 1 ? points.slice(1) : points).map(
-          (point) => ({ points: [{ stream, ...point }] }),
-        ),
-      );
+      .flatMap((each) => {
+        const own =
+          points.length > 1 && comesLate(replicated, each, baseline) ? points.slice(1) : points;
+        return own.map((point) => ({ points: [{ stream: each.name, ...point }] }));
+      });
     return goals.length > 0 ? goals : absent(`no ${replicated} has several replicas`);
   };
 }
 
-/** Whether only services that start late read it. It or its consumers may not exist before. */
-function comesLate(stream: string, { services }: Baseline): boolean {
-  const readers = services.filter(({ steps }) =>
-    inputsIn(steps).some((each) => each.stream === stream),
-  );
-  return readers.length > 0 && readers.every(({ isLate }) => isLate === true);
+/** Whether only services that start late use it, so that it may not exist before. */
+function comesLate(
+  what: 'stream' | 'consumer',
+  { name, subjects }: KnownStream,
+  { services }: Baseline,
+): boolean {
+  const uses = ({ kind, stream, subject }: Step): boolean =>
+    kind === 'publish'
+      ? what === 'stream' && subjects.some((each) => matches(each, subject))
+      : kind === 'delivery' && stream === name;
+  const users = services.filter(({ steps }) => steps.some(uses));
+  return users.length > 0 && users.every(({ isLate }) => isLate === true);
 }
 
 /** Only an idle reader is sure to have a pull request open, which the old leader ends with a status. */

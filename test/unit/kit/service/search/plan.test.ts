@@ -781,6 +781,14 @@ it.each([
   expect(pointsOf(baseline, 'rollingRestart').map(({ service }) => service)).toEqual(services);
 });
 
+it('a stream that only a late service uses steps down only during its work', () => {
+  const messages = work([20, 20], 'serial');
+  const steps = stepsOf(messages).map((step) => ({ ...step, stream: 'OUT' }));
+  const streams = [{ ...STREAM, name: 'OUT', isReplicated: true, hasReplicatedConsumer: false }];
+  const baseline = { ...baselineOf(messages, {}, { name: 'mail', isLate: true, steps }), streams };
+  expect(pointsOf(baseline, 'streamStepDown')).toMatchObject([{ service: 'mail' }]);
+});
+
 describe('the result', () => {
   function resultOf(
     baseline: Baseline,
