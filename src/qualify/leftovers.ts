@@ -112,13 +112,10 @@ export class Leftovers {
 
   /** The first overdue message ends the wait, so all that are spent count. */
   async #spentOnAll(): Promise<Pick<Obstacle, 'amount' | 'parts' | 'amounts'>> {
-    const kept = await Promise.all(
-      // A copy that cannot be read must not hide what another has shown.
-      this.#seen.copies.map(({ server, held }) =>
-        this.#stillOn(server, this.#spentIn(held)).catch(() => []),
-      ),
-    );
-    const counts = kept.map(({ length }) => length);
+    const counts: number[] = [];
+    // A copy that cannot be read must not hide what another has shown.
+    for (const { server, held } of this.#seen.copies)
+      counts.push((await this.#stillOn(server, this.#spentIn(held)).catch(() => [])).length);
     return {
       amount: sumOf(counts, (count) => count) || 1,
       parts: ['time to live', SPENT],
@@ -233,13 +230,16 @@ async function onEach(
   servers: readonly string[],
   find: (server: string) => Promise<Obstacle>,
 ): Promise<Obstacle | null> {
-  const looks = await Promise.allSettled(servers.map(find));
-  const found = looks.flatMap((look) =>
-    look.status === 'fulfilled' && look.value.amount > 0 ? look.value : [],
-  );
+  const [found, errors] = [[] as Obstacle[], [] as unknown[]];
+  // Each reading takes a consumer, and the stream may have room for only one.
+  for (const server of servers) {
+    await find(server).then(
+      (own) => own.amount > 0 && found.push(own),
+      (error: unknown) => errors.push(error),
+    );
+  }
   if (found.length > 0) return { ...found[0]!, amount: sumOf(found, ({ amount }) => amount) };
-  const failed = looks.find((look) => look.status === 'rejected');
-  if (failed !== undefined) throw failed.reason;
+  if (errors.length > 0) throw errors[0];
   return null;
 }
 
