@@ -186,7 +186,7 @@ export function lostParts(count: number): Pick<Difference, 'parts' | 'amounts'> 
   return { parts: [...LOST, EVERYWHERE], amounts: { [EVERYWHERE]: count } };
 }
 
-/** For each copy: its losses that only a count shows. As many as all copies lack may be gone for good. */
+/** Reports the losses whose sequences are not known. The smallest loss of any copy counts as lost on every replica. */
 export function unnamedLosses(
   byCopy: readonly (readonly Pick<Difference, 'amount' | 'text'>[])[],
 ): Difference[][] {

@@ -23,6 +23,13 @@ afterEach(() => vi.restoreAllMocks());
 
 const SHOWN = { color: false, details: false, quiet: false, logs: '', report: null, replay: '' };
 
+const FAILED_STEP = {
+  symptom: 'unavailable',
+  amount: 1,
+  parts: ['batches'],
+  text: 'batches fails',
+} as const;
+
 /** What the readings of a stream make of its messages. Undefined: one is missing. */
 function misread(stream: TestedStream): Identify {
   const { name, identify, ledger } = stream;
@@ -42,13 +49,7 @@ onServers('the readings of a stream', () => {
       Object.assign(this, { identify: misread(this) });
       return false;
     });
-    const failure = {
-      symptom: 'unavailable',
-      amount: 1,
-      parts: ['batches'],
-      text: 'batches fails',
-    } as const;
-    vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
+    vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([FAILED_STEP]);
     const streams = [
       { name: 'LIFTED', max_msg_size: 1_024 },
       { name: 'SWAPPED' },
@@ -172,13 +173,7 @@ onServers('the readings of a stream', () => {
   });
 
   it('end with the last checks, also after a symptom', async () => {
-    const failure = {
-      symptom: 'unavailable',
-      amount: 1,
-      parts: ['batches'],
-      text: 'batches fails',
-    } as const;
-    vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
+    vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([FAILED_STEP]);
     vi.spyOn(Replicas.prototype, 'expire').mockResolvedValue({
       symptom: 'lingering',
       amount: 1,
