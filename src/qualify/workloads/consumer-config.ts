@@ -54,6 +54,13 @@ const TESTED: Readonly<Record<string, readonly unknown[]>> = {
   priority_policy: ['overflow', 'prioritized'],
   priority_timeout: [],
 };
+/** The values that a server takes. It never sees one that is left out, so it cannot refuse a misspelt one. */
+const POLICIES: Readonly<Record<string, readonly string[]>> = {
+  ack_policy: ['explicit', 'all', 'none', 'flow_control'],
+  deliver_policy: ['all', 'new', 'last', 'last_per_subject', 'by_start_sequence', 'by_start_time'],
+  replay_policy: ['instant', 'original'],
+  priority_policy: ['overflow', 'prioritized', 'pinned_client', 'none'],
+};
 
 /** Errors: usage. */
 export function readConsumer(
@@ -63,7 +70,8 @@ export function readConsumer(
 ): ListedConsumer {
   if (typeof text === 'string') return text;
   const read = text.info === undefined ? {} : readInfo(`${where}.info`, text.info, readFile);
-  const config = withoutKeys({ ...read, ...text.config }, (_, value) => value === null);
+  const written = { ...text.config, ...readPolicies(`${where}.config`, text.config ?? {}) };
+  const config = withoutKeys({ ...read, ...written }, (_, value) => value === null);
   // No server would refuse these, since they are replaced.
   for (const key of ['ack_wait', 'backoff', 'inactive_threshold']) {
     const wrong = [config[key] ?? []].flat().find((each) => typeof each !== 'number');
@@ -147,6 +155,18 @@ function planOf(consumer: ListedConsumer, name: string, stream: Json): ConsumerP
       ...new Set([...replaced.map(([key]) => key), ...(hasStart ? ['deliver_policy'] : [])]),
     ],
   };
+}
+
+/** Only for written values: a saved description may come from a server that knows more of them. */
+function readPolicies(where: string, config: Json): Json {
+  const given = Object.entries(POLICIES).filter(([key]) => (config[key] ?? null) !== null);
+  return Object.fromEntries(
+    given.map(([key, values]) => {
+      const value = textOf(config[key]).toLowerCase();
+      if (values.includes(value)) return [key, value];
+      throw usageError(`${where}.${key}`, config[key], `one of ${values.join(', ')}`);
+    }),
+  );
 }
 
 function readInfo(where: string, path: string, readFile: ReadFile): Json {
