@@ -24,7 +24,7 @@ import { judgeStreams } from './judge.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
-import { SKIPPABLE } from './untested.js';
+import { SKIPPABLE, TAIL_ORDER } from './untested.js';
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
@@ -190,6 +190,8 @@ export class Runner {
       this.#untilAnswering(monitor),
     );
     const results = await unlessAborted(judged, signal);
+    for (const { watch, untested } of tailed)
+      if (!watch.order.hasJudged(disturbances.isStruck)) untested.push(TAIL_ORDER);
     this.streams = withCoverage(results, plan, this.faults);
     const hasStalled = results.some(({ symptoms }) =>
       symptoms.some(({ verdict }) => verdict === 'stalled'),

@@ -15,22 +15,30 @@ interface Tailed {
   readonly atMs: number;
 }
 
+type Pair = readonly [before: Tailed, after: Tailed];
+/** Whether a fault can explain a jump between these times. */
+type Excuse = (fromMs: number, untilMs: number) => boolean;
+
 export class TailOrder {
-  readonly #jumps: (readonly [Tailed, Tailed])[] = [];
+  readonly #jumps: Pair[] = [];
+  /** The last pair of each second. */
+  readonly #samples = new Map<number, Pair>();
 
   /** Call it with two deliveries whose numbers follow each other, or with the start and the first one. */
   note(before: Tailed, after: Tailed): void {
     if (after.seq !== before.seq + 1) this.#jumps.push([before, after]);
+    this.#samples.set(Math.floor(after.atMs / 1_000), [before, after]);
   }
 
-  /**
-   * @param held  the sequences of the stream's messages at the end
-   * @param isExcused  whether a fault can explain a jump between these times
-   */
-  obstacles(
-    held: Iterable<number>,
-    isExcused: (fromMs: number, untilMs: number) => boolean,
-  ): Obstacle[] {
+  /** Whether a delivery came at a time when a jump would have counted. */
+  hasJudged(isExcused: Excuse): boolean {
+    return [...this.#samples.values()].some(
+      ([before, after]) => !isExcused(before.atMs, after.atMs),
+    );
+  }
+
+  /** @param held  the sequences of the stream's messages at the end */
+  obstacles(held: Iterable<number>, isExcused: Excuse): Obstacle[] {
     const seqs = [...held].sort((one, other) => one - other);
     const jumps = this.#jumps.filter(([before, after]) => !isExcused(before.atMs, after.atMs));
     const skipped = jumps.flatMap(([before, after]) => {

@@ -50,6 +50,7 @@ const CONSUMER_KEY = "the consumers' ";
 export const SEVERAL_BLOCKS = 'several storage blocks';
 export const LIFTED = 'the later checks within the limits';
 export const DEPARTED = 'the content of former replicas';
+export const TAIL_ORDER = 'the order of ephemeral deliveries';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -60,6 +61,7 @@ const REMARKS = new Map([
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
+  [TAIL_ORDER, ' (none came away from a fault)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
 ]);
 /** Checks that the course of a run can prevent. */

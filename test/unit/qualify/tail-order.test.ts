@@ -13,4 +13,9 @@ it.each([
   for (const [at, after] of all.slice(1).entries()) order.note(all[at]!, after);
   const obstacles = order.obstacles([5, 1, 2, 3], () => isExcused);
   expect(obstacles.map(({ symptom, amount }) => `${symptom} ${amount}`)).toEqual(found);
+  expect(order.hasJudged(() => isExcused)).toBe(!isExcused);
+});
+
+it('has judged nothing without a delivery', () => {
+  expect(new TailOrder().hasJudged(() => false)).toBe(false);
 });
