@@ -159,7 +159,7 @@ class Deletes implements Client {
     known: readonly Published[],
     allows: (key: string) => boolean,
   ): Promise<string | null> {
-    const { publisher, subjectOf } = this.#context;
+    const { publisher, subjectOf, disturbances } = this.#context;
     for (const erases of allows('deny_delete') ? [false, true] : []) {
       // With a limit, only the newest message is sure to be there.
       const newest = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
@@ -168,7 +168,10 @@ class Deletes implements Client {
     }
     const kept = (): Published[] =>
       known.filter((each) => this.releasedMs(each.seq!, each) === Infinity);
-    if (allows('deny_delete')) await this.#delete(kept().at(-2) ?? known[0]!, false);
+    const older = kept().filter(({ sentMs }) => this.#wasAudited && sentMs < disturbances.overMs);
+    // The purges would take the oldest one, and so hide a delete that does not find it.
+    const targets = [kept().at(-2) ?? known[0]!, older[Math.floor(older.length / 2)] ?? []].flat();
+    if (allows('deny_delete')) for (const each of new Set(targets)) await this.#delete(each, false);
     if (!allows('deny_purge')) return null;
     for (const subject of [subjectOf(known.at(-1)!), null]) {
       const own = kept().filter((each) => subject === null || subjectOf(each) === subject);

@@ -2,11 +2,13 @@
  * Creates, updates and deletes consumers of the stream, and empty streams beside it. It also
  * updates the consumers that are being read. What the
  * servers confirm holds on every replica. A request that failed may have happened or not, even
- * later, but alike on every replica. So its stream or consumer is left alone from then on.
+ * later, but alike on every replica. So during the faults its stream or consumer is then left alone.
  */
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { listed } from '../../base/text.js';
+import { API_ERROR } from '../../nats/assumptions.js';
+import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { changedKeys, differs, isQueue, replicasOf } from '../config.js';
 import type { Obstacle } from '../symptoms.js';
@@ -47,7 +49,10 @@ class Lifecycle implements Client {
   readonly #replicas: number;
   /** The consumers that it updates during the faults. */
   #changed: readonly Changeable[] | undefined;
-  #wasAudited = false;
+  /** Those in which the latest audit has found nothing wrong; null: there was none. */
+  #sound: readonly Asset[] | null = null;
+  /** The oldest of each kind, until they are deleted after the faults. */
+  #oldest: Asset[] | undefined;
 
   constructor(context: Context) {
     this.#context = context;
@@ -56,7 +61,7 @@ class Lifecycle implements Client {
 
   async audit(): Promise<Obstacle[]> {
     const { inventory, stream } = this.#context;
-    this.#wasAudited = true;
+    this.#sound ??= [];
     const holders = (await inventory.copiesOf(stream)).size;
     const obstacles = this.#assets.map(async (asset) =>
       asset.kind === 'stream'
@@ -65,6 +70,7 @@ class Lifecycle implements Client {
     );
     const found = await Promise.all(obstacles);
     const sound = this.#assets.filter((_, at) => found[at]?.length === 0);
+    this.#sound = sound;
     const mislisted = await this.#mislisted(holders === 0 ? [] : sound).catch((error: unknown) => {
       // A list that is not given must not hide what the replicas show.
       if (found.flat().length === 0) throw error;
@@ -111,7 +117,7 @@ class Lifecycle implements Client {
     const { prng, consumers } = this.#context;
     // An update could repair a damaged consumer, so only some consumers are updated.
     const changed = (this.#changed ??= consumers().filter(() => prng.chance('changed', 1, 3)));
-    const living = this.#assets.filter(({ states }) => states.length === 1 && states[0] !== null);
+    const living = this.#assets.filter(isLiving);
     if (changed.length > 0 && prng.chance('read', 1, 3)) {
       await prng.pick('consumer', changed).change();
     } else if (living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2))) {
@@ -126,13 +132,31 @@ class Lifecycle implements Client {
   /** After the faults, every kind of request has to succeed. */
   async #changeEach(): Promise<void> {
     // An update could repair a consumer, so its check has to come first.
-    if (this.#wasAudited) for (const consumer of this.#context.consumers()) await consumer.change();
+    if (this.#sound !== null) {
+      for (const consumer of this.#context.consumers()) await consumer.change();
+      await this.#deleteOldest(this.#sound);
+    }
     for (const kind of this.#kinds) {
       for (const state of ['updated', null]) {
         const asset = this.#add(kind);
         await this.#set(asset, 'created');
         await this.#set(asset, state);
       }
+    }
+  }
+
+  /** A failed request is repeated, because the deletion of a newer one would prove less. */
+  async #deleteOldest(sound: readonly Asset[]): Promise<void> {
+    const oldest = (this.#oldest ??= this.#kinds.flatMap(
+      (kind) => sound.find((each) => each.kind === kind && isLiving(each)) ?? [],
+    ));
+    for (const asset of [...oldest]) {
+      const isRepeated = !isLiving(asset);
+      await this.#set(asset, null).catch((error: unknown) => {
+        if (!isRepeated || apiErrorOf(error) !== API_ERROR[`${asset.kind}NotFound`]) throw error;
+        asset.states = [null];
+      });
+      oldest.shift();
     }
   }
 
@@ -175,6 +199,10 @@ class Lifecycle implements Client {
       ? admin.deleteExisting(name, null)
       : admin.deleteExisting(stream, name);
   }
+}
+
+function isLiving({ states }: Asset): boolean {
+  return states.length === 1 && states[0] !== null;
 }
 
 function takesAnyConsumer(config: Json): boolean {

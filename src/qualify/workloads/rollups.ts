@@ -31,8 +31,11 @@ class Rollups implements Client {
   readonly #rollups = new Map<string, Published[]>();
   /** A later rollup would hide what a failed one has removed, so the subject changes. */
   #failed = 0;
-  /** Whether one subject has got a message at the start, and its rollup after the faults. */
-  #old: 'empty' | 'waiting' | 'done' = 'empty';
+  /**
+   * The subjects that have got a message at the start, and wait for their rollup after the faults.
+   * A later rollup would hide what a refused one has removed, so there is a spare one.
+   */
+  #old: string[] | null = null;
 
   constructor(context: Context) {
     this.#context = context;
@@ -92,12 +95,11 @@ class Rollups implements Client {
 
   async #step(): Promise<string | null> {
     const { publisher, configs, disturbances } = this.#context;
-    const old = ownSubject(configs()[0]!, 'rollup')!;
-    if (this.#old === 'empty' && (await publisher.send(old, {})).failure === null)
-      this.#old = 'waiting';
-    const isOld = this.#old === 'waiting' && !disturbances.areOn;
+    this.#old ??= await this.#sendOld();
+    const old = disturbances.areOn ? undefined : this.#old?.[0];
+    const isOld = old !== undefined;
     const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT) + this.#failed;
-    const subject = isOld ? old : ownSubject(configs()[0]!, `rollup${nth}`)!;
+    const subject = old ?? ownSubject(configs()[0]!, `rollup${nth}`)!;
     for (let left = isOld ? 0 : PLAIN_MESSAGES; left > 0; left--) {
       const { failure } = await publisher.send(subject, {});
       if (failure !== null) return failure;
@@ -105,8 +107,18 @@ class Rollups implements Client {
     const { message, failure } = await publisher.send(subject, { 'Nats-Rollup': 'sub' });
     getOrInsert(this.#rollups, subject, () => []).push(message);
     if (failure === null) this.confirmed++;
-    if (isOld && (failure === null || message.isRejected === true)) this.#old = 'done';
-    if (failure !== null) this.#failed++;
+    else this.#failed++;
+    if (isOld && failure === null) this.#old = [];
+    else if (isOld && message.isRejected === true) this.#old = this.#old!.slice(-1);
     return failure;
+  }
+
+  /** Returns their subjects; null: one was not acknowledged. */
+  async #sendOld(): Promise<string[] | null> {
+    const { publisher, configs } = this.#context;
+    const subjects = ['rollup', 'rollupspare'].map((name) => ownSubject(configs()[0]!, name)!);
+    for (const subject of subjects)
+      if ((await publisher.send(subject, {})).failure !== null) return null;
+    return subjects;
   }
 }

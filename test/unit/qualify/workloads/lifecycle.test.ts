@@ -29,3 +29,28 @@ it.each([
   expect(await client.load!.step()).toBe('no response');
   expect((await client.audit({} as Seen)).map(({ symptom }) => symptom)).toEqual(symptoms);
 });
+
+it('an old stream that is not found counts as deleted only after an earlier request', async () => {
+  const streams = new Map<string, Json>();
+  const notFound = new LockstepError('originRefused', 'not found', { apiError: 10_059 });
+  const put = (config: Json): Json => (streams.set(textOf(config['name']), config), { config });
+  const client = lifecycle.clientOf({
+    stream: 'S',
+    configs: () => [{ name: 'S', num_replicas: 1, max_consumers: 1 }],
+    consumers: () => [],
+    disturbances: { areOn: false },
+    inventory: {
+      copiesOf: (name: string) => new Map(streams.has(name) ? [['n1', streams.get(name)]] : []),
+    },
+    admin: {
+      createStream: put,
+      updateStream: put,
+      deleteExisting: (name: string) =>
+        name === 'S-lockstep-0' ? Promise.reject(notFound) : streams.delete(name),
+    },
+  } as unknown as Context);
+  const { step } = client.load!;
+  expect([await step(), await client.audit({} as Seen)]).toEqual([null, []]);
+  expect([await step(), await step()]).toEqual(['not found', null]);
+  expect(await client.audit({} as Seen)).toMatchObject([{ symptom: 'revived' }]);
+});

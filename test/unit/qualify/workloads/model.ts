@@ -48,6 +48,7 @@ export class Model {
   /** By name. */
   readonly #streams = new Map<string, Json>();
   readonly #consumers = new Map<string, Json>();
+  readonly #createdMs = new Map<string, number>();
   readonly #ghosts: string[] = [];
   /** The ids whose answer has not left yet. */
   readonly #inFlight = new Set<string>();
@@ -166,6 +167,8 @@ export class Model {
   deleteMessage(_: string, seq: number, erases: boolean): Promise<boolean> {
     if (this.#has(erases ? 'refuses to erase' : 'only erases'))
       return Promise.reject(new LockstepError('timeout', REFUSAL));
+    if (seq < this.#overSeq - 30 && !this.isLossy && this.#has('cannot delete an old message'))
+      return Promise.reject(new LockstepError('timeout', REFUSAL));
     if (seq < this.#last && this.messages.has(seq) && this.#has('finds only the newest message'))
       return Promise.resolve(false);
     if (
@@ -213,11 +216,12 @@ export class Model {
   }
 
   deleteExisting(stream: string, consumer: string | null): Promise<unknown> {
-    if (this.#has('refuses deletions'))
+    const kind = consumer === null ? 'stream' : 'consumer';
+    const isOld = this.#createdMs.get(consumer ?? stream)! < Date.now() - 5_000;
+    if (this.#has('refuses deletions') || (isOld && this.#has(`cannot delete an old ${kind}`)))
       return Promise.reject(new LockstepError('timeout', REFUSAL));
     const all = consumer === null ? this.#streams : this.#consumers;
-    if (this.#has(`lists a deleted ${consumer === null ? 'stream' : 'consumer'}`))
-      this.#ghosts.push(consumer ?? stream);
+    if (this.#has(`lists a deleted ${kind}`)) this.#ghosts.push(consumer ?? stream);
     return this.#ask(() => this.#has('ignores deletions') || all.delete(consumer ?? stream));
   }
 
@@ -233,6 +237,7 @@ export class Model {
   #put(all: Map<string, Json>, name: string, config: Json): Promise<Json> {
     return this.#ask(() => {
       const isUpdate = all.has(name);
+      if (!isUpdate) this.#createdMs.set(name, Date.now());
       const added = isUpdate && this.#has('adds a setting') && { max_expires: 1 };
       const moved = 'subjects' in config && this.#has('changes subjects') && { subjects: ['x'] };
       if (!this.#has(isUpdate ? 'ignores updates' : 'ignores creations'))

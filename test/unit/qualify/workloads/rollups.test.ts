@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { rollups } from '../../../../src/qualify/workloads/rollups.js';
+import type { Context } from '../../../../src/qualify/workloads/workload.js';
+
+it.each([
+  [1, ['refused', null, null]],
+  [Infinity, ['refused', 'refused', 'refused']],
+])('%d rollups of old subjects are refused after the faults', async (refusals, failures) => {
+  const disturbances = { areOn: true };
+  const old = new Set<string>();
+  const refused: string[] = [];
+  const send = (subject: string, headers: object): object => {
+    if (disturbances.areOn) old.add(subject);
+    const isRejected =
+      !disturbances.areOn &&
+      'Nats-Rollup' in headers &&
+      old.has(subject) &&
+      refused.length < refusals;
+    if (isRejected) refused.push(subject);
+    else expect(refused[0]).not.toBe(subject);
+    return { message: { subject, isRejected }, failure: isRejected ? 'refused' : null };
+  };
+  const configs = (): object[] => [{ name: 'S', subjects: ['s.*'] }];
+  const context = { configs, disturbances, publisher: { send } } as unknown as Context;
+  const { step } = rollups.clientOf(context).load!;
+  await step();
+  disturbances.areOn = false;
+  expect([await step(), await step(), await step()]).toEqual(failures);
+});
