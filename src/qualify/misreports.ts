@@ -72,7 +72,11 @@ export function misnumbered(
   const seqs = messages.flatMap(({ seq, sentMs, headerBytes }) =>
     sentMs > calmMs && headerBytes === undefined ? (seq ?? []) : [],
   );
-  const late = seqs.filter((seq, at) => seq > (seqs[at + 1] ?? Infinity));
+  let lowest = Infinity;
+  const late = seqs
+    .toReversed()
+    .filter((seq) => seq > (lowest = Math.min(lowest, seq)))
+    .reverse();
   return [
     ...proven('shifted', 'first_seq', early, (seq, amount) => {
       return `it has stored ${counted(amount, 'message')} below its first_seq, the first as ${grouped(seq)}`;

@@ -8,7 +8,7 @@ import { FULL_REFUSAL } from './config.js';
 import type { Span } from './disturbances.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { Room } from './room.js';
-import { windowOf } from './sightings.js';
+import { countBelow, windowOf } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { partsOf, type Obstacle } from './symptoms.js';
 import { NOTHING_TO_REMOVE } from './workloads/deletes.js';
@@ -82,14 +82,19 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const blockedMs = Math.min(own.fullFromMs, own.tooLargeFromMs(selected));
   const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
   const isKept = !inputs.some(({ mayLackMessages }) => mayLackMessages);
-  const attempts = owed(due, [...advancesIn(stream), blockedMs], () => isKept);
+  const advancesMs = advancesIn(stream);
+  const attempts = owed(due, [...advancesMs, blockedMs], () => isKept);
   const staysDue = isKept && blockedMs === Infinity;
   const stuck = stalled(
     [{ symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts }],
     staysDue,
   );
-  const consumers =
-    stuck.length > 0 ? [] : stalled(consumersOf(stream, due, rules, [blockedMs]), staysDue);
+  // Its consumers owe nothing while they wait for it.
+  const waitsMs = (stuck.length > 0 ? due : []).flatMap(({ sentMs }) => {
+    const copiedMs = advancesMs[countBelow(advancesMs, sentMs)] ?? Infinity;
+    return copiedMs - sentMs > rules.limitMs / 2 ? sentMs : [];
+  });
+  const consumers = stalled(consumersOf(stream, due, rules, [blockedMs, ...waitsMs]), staysDue);
   return [...stuck, ...consumers, ...updates];
 }
 

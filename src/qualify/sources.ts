@@ -90,7 +90,7 @@ export function checkSources(
       const parts = lostParts([...lost.keys()].filter((each) => !anywhere.has(each)).length);
       differences.push({ symptom: 'lost', amount: lost.size, ...parts, text });
     }
-    if (counts.lost === lostBefore) pushAll(differences, hidden[at]!);
+    pushAll(differences, beyondNamed(hidden[at]!, counts.lost - lostBefore, server));
     pushAll(differences, wrongIn(copy, copies[0]!));
     for (const source of expectation.sources) pushAll(differences, reorderedIn(copy, source));
   }
@@ -158,6 +158,14 @@ function hiddenLossesOf(
   };
 }
 
+/** The hidden losses of a copy may include those that it is known to lack. */
+function beyondNamed(hidden: readonly Difference[], named: number, server: string): Difference[] {
+  if (named === 0) return [...hidden];
+  const amount = sumOf(hidden, (each) => each.amount) - named;
+  const text = `${server} lost ${counted(amount, 'more message')}, which a limit would hide`;
+  return amount > 0 ? [{ symptom: 'lost', amount, parts: [MESSAGES], text }] : [];
+}
+
 function wrongIn({ server, held }: Copy, other: Copy): Difference[] {
   const seen = new Set<Published | null>();
   const ofOther = new Set(other.held.values());
@@ -203,10 +211,10 @@ function reorderedIn(
     const { from, to } = windowOf(places, between);
     return mayCopyAgain && to - from <= between.last - between.first;
   };
-  const { length: amount, 0: first } = own
-    .map(({ seq }) => seq)
-    .filter((seq, at) => seq < (own[at - 1]?.seq ?? 0) && !mayBeRepeated(seq));
+  const seqs = own.map(({ seq }) => seq);
+  const first = seqs.find((seq, at) => seq < (seqs[at - 1] ?? 0) && !mayBeRepeated(seq));
   if (first === undefined) return [];
+  const { length: amount } = seqs.filter((seq, at) => seq < reached[at]! && !mayBeRepeated(seq));
   const what = `${counted(amount, 'message')} of ${name} after a later one`;
   const text = `${server} holds ${what}, the first is ${grouped(first)} there`;
   return [{ symptom: 'shifted', amount, parts: ['order'], text }];

@@ -3,7 +3,7 @@
  * own sequence, and never again once its acknowledgement is confirmed. A delivery that may have
  * been under way by then proves nothing. Times are milliseconds since 1970.
  */
-import { getOrInsert, minOf } from '../../base/collections.js';
+import { getOrInsert, minOf, sumOf } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
 import type { Published } from '../ledger.js';
@@ -242,6 +242,10 @@ export class Deliveries {
     const repeated = fates.flatMap(([, { seqs, repeats }]) =>
       repeats.every(isExcused) ? [] : [...seqs][0]!,
     );
+    const repeats = sumOf(
+      fates,
+      ([, fate]) => fate.repeats.filter((each) => !isExcused(each)).length,
+    );
     // No acknowledgement gives the sequences of these, so only another message there refutes one.
     const misplaced = fates.flatMap(([message, { seqs }]) => {
       const hasSequence = this.#keepsSequences && message.seq !== null;
@@ -284,7 +288,7 @@ export class Deliveries {
       ...proven('redelivered', 'confirmed messages', repeated, (seq, amount) => {
         const what = `${counted(amount, 'message')} again after a confirmed acknowledgement`;
         return `${title} delivered ${what}, the first is ${grouped(seq)}`;
-      }),
+      }).map((each) => ({ ...each, parts: [...each.parts, 'repeats'], amounts: { repeats } })),
     ];
   }
 }

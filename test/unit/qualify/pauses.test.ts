@@ -25,6 +25,8 @@ type Part =
 interface Given {
   /** The seconds in which the part fails. */
   readonly pause?: readonly [number, number];
+  /** The seconds in which the consumer of a mirror delivers nothing, apart from that pause. */
+  readonly consumerPause?: readonly [number, number];
   readonly limits?: Json;
   readonly limitsFromMs?: number;
   readonly limitsUntilMs?: number;
@@ -111,7 +113,10 @@ function pausesIn(part: Part, given: Given): Obstacle[] {
   );
   const publisher = { acceptedSizes: [16, 2_000], refused };
   const origin = { ledger: { messages }, periods: periodsOf(), origin: null, publisher };
-  const firstDeliveriesMs = arrivals('delivery').map(({ atMs }) => atMs);
+  const [idleFrom, idleUntil] = given.consumerPause ?? [0, 0];
+  const firstDeliveriesMs = arrivals(given.consumerPause ? 'mirror' : 'delivery')
+    .filter(({ last }) => last <= idleFrom || last > idleUntil)
+    .map(({ atMs }) => atMs);
   const stream = {
     ...origin,
     periods: periodsOf(limits),
@@ -200,6 +205,11 @@ it.each([
   ['load', []],
 ] as const)('a pause of the %s that begins after the load', (part, symptoms) => {
   expect(symptomsOf(part, { overMs: 80_000, pause: [85, 135] })).toEqual(symptoms);
+});
+
+it('a pause of a mirror explains only the same pause of its consumer', () => {
+  expect(symptomsOf('mirror', { consumerPause: [10, 70] })).toEqual(['stuck']);
+  expect(symptomsOf('mirror', { consumerPause: [80, 140] })).toEqual(['stuck', 'undelivered']);
 });
 
 it('a mirror that a new limit blocks has not stalled', () => {

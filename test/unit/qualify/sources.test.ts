@@ -150,12 +150,13 @@ it.each([
 
 it.each([
   [[0, 1], []],
-  [[1, 0], ['shifted']],
+  [[1, 0], ['shifted 1']],
+  [[2, 0, 1], ['shifted 2']],
   // Null stands for a sequence that nobody read. Its message may have been fetched again.
   [[null, 1, 0], []],
-  [[1, null, 0], ['shifted']],
+  [[1, null, 0], ['shifted 1']],
 ])('messages that a limit has removed were read in the order %j', (order, symptoms) => {
-  const selected = [1, 2].map((seq) => ({ ...UNANSWERED, id: seq, seq, acknowledgedMs: 1 }));
+  const selected = [1, 2, 3].map((seq) => ({ ...UNANSWERED, id: seq, seq, acknowledgedMs: 1 }));
   const expectation = {
     sources: [{ name: 'A', selected, found: new Map(), removedMs: () => 0 }],
     periods: [{ facts: factsOfConfig({ name: 'ALL', max_age: 1 }), fromMs: 0, untilMs: 100 }],
@@ -168,13 +169,13 @@ it.each([
   };
   const copy = { server: 'n1', held: new Map(), upTo: Infinity };
   const { differences } = checkSources(expectation, [copy]);
-  expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
+  expect(differences.map(({ symptom, amount }) => `${symptom} ${amount}`)).toEqual(symptoms);
 });
 
 type Harm = 'none' | 'a hole' | 'a purge' | 'a skip';
 
 /** One message arrives each second, and the harm comes at the tenth. The limit hides it by the end. */
-function hiddenSymptomsOf(limits: Json, harm: Harm): string[] {
+function hiddenSymptomsOf(limits: Json, harm: Harm, lacksOne = false): string[] {
   const selected = Array.from({ length: 90 }, (_, id): Published => {
     return {
       id,
@@ -203,6 +204,7 @@ function hiddenSymptomsOf(limits: Json, harm: Harm): string[] {
         held.delete(seq);
     return { first: Math.min(...held.keys()), last, messages: held.size, atMs };
   });
+  if (lacksOne) held.delete(last - 10);
   const expectation = {
     sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
     periods: [{ facts, fromMs: 0, untilMs: 90_000 }],
@@ -224,6 +226,11 @@ it.each([{ max_msgs: 30 }, { max_bytes: 40_000 }, { max_age: 30e9 }, { max_msgs_
       expect(hiddenSymptomsOf(limits, harm), harm).toEqual(['lost']);
   },
 );
+
+it('a loss that is named does not hide a larger one', () => {
+  expect(hiddenSymptomsOf({ max_age: 30e9 }, 'none', true)).toEqual(['lost']);
+  expect(hiddenSymptomsOf({ max_age: 30e9 }, 'a purge', true)).toEqual(['lost', 'lost']);
+});
 
 it('a long subject after a transform takes its room', () => {
   const sources = [{ name: 'A', subject_transforms: [{ src: 'A.a', dest: 'x'.repeat(200) }] }];

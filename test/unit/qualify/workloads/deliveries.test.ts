@@ -35,6 +35,16 @@ it.each([
   expect(symptomsOf(deliveries, mayForget)).toEqual(symptoms);
 });
 
+it('each repeat of a confirmed message counts', () => {
+  const deliveries = confirmed();
+  for (const deliverySeq of [2, 3, 4])
+    deliveries.add(MESSAGE, { seq: 1, deliverySeq, pulledMs: 21 }, 99);
+  const excuses = { mayForget: () => false, isUpset: () => false, ...TIMES };
+  expect(deliveries.audit('it', excuses, EMPTY)).toMatchObject([
+    { amount: 1, amounts: { repeats: 3 } },
+  ]);
+});
+
 it.each([
   [50, []],
   [5, ['duplicated']],
