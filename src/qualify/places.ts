@@ -2,9 +2,18 @@
  * Records what each reader gets under each sequence of a stream. The content of a sequence must never
  * change, and a message must have only one sequence. Times are milliseconds since 1970.
  */
+import { sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { Published } from './ledger.js';
-import { proven, type Obstacle } from './symptoms.js';
+import { proven, type Obstacle, type Symptom } from './symptoms.js';
+
+/** The symptoms that the check of the copies gives for the same contradiction. */
+const ALSO_SHOWS_AS: Partial<Record<Symptom, Symptom>> = {
+  shifted: 'duplicated',
+  changed: 'diverged',
+};
+/** Two messages in each other's place contradict two reads. More than that is damage of its own. */
+const READS_PER_FINDING = 2;
 
 /** A message, or the subject of a delete marker. */
 type Content = Published | string;
@@ -33,6 +42,8 @@ export interface PlaceRules {
   readonly acknowledged: ReadonlySet<number> | null;
   /** Whether its only copy can have lost its latest messages between two times. */
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
+  /** Whether a fault between two times can have made it fetch a message from its source again. */
+  readonly mayCopyAgain: (fromMs: number, untilMs: number) => boolean;
 }
 
 export class Places {
@@ -68,11 +79,12 @@ export class Places {
     read.lastMs = atMs;
   }
 
-  /** @param mayCopyAgain  it has sources, and may fetch again what it has removed */
-  conflicts(mayCopyAgain: boolean): Obstacle[] {
-    const { acknowledged, mayForget } = this.#rules;
+  conflicts(): Obstacle[] {
+    const { acknowledged, mayForget, mayCopyAgain } = this.#rules;
     const isUnexplained = ({ fromMs, untilMs }: Conflict): boolean => !mayForget(fromMs, untilMs);
-    const moved: Pair[] = mayCopyAgain ? [] : this.#moved.filter(isUnexplained);
+    const moved: Pair[] = this.#moved.filter(
+      (each) => isUnexplained(each) && !mayCopyAgain(each.fromMs, each.untilMs),
+    );
     const replaced: Pair[] = this.#replaced.filter(isUnexplained);
     // An acknowledgement may come after the read. No message is sent twice, so no crash moves one.
     for (const { seq, content, lastMs } of acknowledged === null ? [] : this.#bySeq.values()) {
@@ -111,6 +123,15 @@ export class Places {
       return `it gave out ${counted(amount, 'sequence')} that it has not reached, the first is ${grouped(seq)}`;
     });
   }
+}
+
+/** Wrong content contradicts earlier reads too, and is reported only once. */
+export function isExplained(
+  { symptom, amount }: Pick<Obstacle, 'symptom' | 'amount'>,
+  known: readonly Pick<Obstacle, 'symptom' | 'amount'>[],
+): boolean {
+  const alike = known.filter((each) => [symptom, ALSO_SHOWS_AS[symptom]].includes(each.symptom));
+  return amount <= READS_PER_FINDING * sumOf(alike, (each) => each.amount);
 }
 
 function distinct(pairs: readonly Pair[]): Pair[] {

@@ -191,7 +191,7 @@ export class Runner {
     );
     const results = await unlessAborted(judged, signal);
     for (const { watch, untested } of tailed)
-      if (!watch.order.hasJudged(disturbances.isStruck)) untested.push(TAIL_ORDER);
+      if (!watch.order.hasJudged(disturbances)) untested.push(TAIL_ORDER);
     this.streams = withCoverage(results, plan, this.faults);
     const hasStalled = results.some(({ symptoms }) =>
       symptoms.some(({ verdict }) => verdict === 'stalled'),

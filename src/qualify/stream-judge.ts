@@ -9,6 +9,7 @@ import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
 import { copiedRefusals, falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
+import { isExplained } from './places.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
 import { Room } from './room.js';
@@ -30,15 +31,9 @@ import {
   type SymptomResult,
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
-import type { Obstacle, Symptom } from './symptoms.js';
+import type { Obstacle } from './symptoms.js';
 import { DEPARTED, LIFTED, SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
-
-/** The symptoms that the check of the copies gives for the same contradiction. */
-const ALSO_SHOWS_AS: Partial<Record<Symptom, Symptom>> = {
-  shifted: 'duplicated',
-  changed: 'diverged',
-};
 
 const SHORT_AGE_MS = 60_000;
 /** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
@@ -205,10 +200,7 @@ export class StreamJudge {
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#pauses(checked),
-      ...this.stream.watch.order.obstacles(
-        seen?.held.keys() ?? [],
-        this.#options.disturbances.isStruck,
-      ),
+      ...this.stream.watch.order.obstacles(seen?.held.keys() ?? [], this.#options.disturbances),
     ]);
     pushAll(
       this.#obstacles,
@@ -244,13 +236,12 @@ export class StreamJudge {
     return { result, reasons, works, isSound, lastLook };
   }
 
-  /** What its reads so far prove. Wrong content contradicts earlier reads too, and is reported only once. */
-  #contradictions(known: readonly Pick<Reason, 'symptom'>[]): Obstacle[] {
-    const { origins, places, mayCopyAgain } = this.stream;
-    const isRepeated = ({ symptom }: Obstacle): boolean =>
-      known.some((each) => each.symptom === symptom || each.symptom === ALSO_SHOWS_AS[symptom]);
+  /** What its reads so far prove. */
+  #contradictions(known: readonly (Obstacle | Reason)[]): Obstacle[] {
+    const { origins, places } = this.stream;
+    const symptoms = known.filter((each) => each.symptom !== null);
     return [
-      ...places.conflicts(mayCopyAgain).filter((each) => !isRepeated(each)),
+      ...places.conflicts().filter((each) => !isExplained(each, symptoms)),
       ...copiedRefusals(origins, (message) => places.seqOf(message)),
     ];
   }

@@ -141,7 +141,11 @@ export class TestedStream {
         .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
         .some(({ server }) => this.watch.sightings.has(server));
     const acknowledged = hasSources(config) ? null : this.ledger.acknowledged;
-    this.places = new Places({ acknowledged, mayForget });
+    const mayCopyAgain: Context['mayCopyAgain'] = (fromMs, untilMs) =>
+      hasSources(config) &&
+      (mayForget(fromMs, untilMs) ||
+        (this.mayCopyAgain && shared.disturbances.mayHaveRecovered(fromMs, untilMs)));
+    this.places = new Places({ acknowledged, mayForget, mayCopyAgain });
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
     this.revisions = new Revisions(config, origin?.revisions ?? null);
@@ -159,10 +163,7 @@ export class TestedStream {
       consumers: () => this.consumers,
       mayForget,
       mayLackMessages: () => this.mayLackMessages,
-      mayCopyAgain: (fromMs, untilMs) =>
-        hasSources(config) &&
-        (mayForget(fromMs, untilMs) ||
-          (this.mayCopyAgain && shared.disturbances.mayHaveRecovered(fromMs, untilMs))),
+      mayCopyAgain,
     });
     this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));
     this.workloads = new Map(

@@ -1,9 +1,11 @@
 /**
  * Judges the ephemeral consumer that reads a stream during the run, as ordered consumers and watchers
- * do. Such a client notices only a gap in the numbers of its deliveries. So between two deliveries in
- * a row, the sequence has to rise, and may not pass a message that the stream holds.
+ * do. Such a client notices only a gap in the numbers of its deliveries. So the numbers have to rise,
+ * and between two in a row the sequence has to rise too, and may not pass a message that the stream holds.
  */
+import { sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
+import type { Disturbances } from './disturbances.js';
 import { windowOf } from './sightings.js';
 import { proven, type Obstacle } from './symptoms.js';
 
@@ -12,48 +14,66 @@ const PART = 'ephemeral consumer';
 /** Times are milliseconds since 1970. */
 interface Tailed {
   readonly seq: number;
+  /** 0 stands for the start of a consumer. */
+  readonly deliverySeq: number;
   readonly atMs: number;
 }
 
 type Pair = readonly [before: Tailed, after: Tailed];
-/** Whether a fault can explain a jump between these times. */
-type Excuse = (fromMs: number, untilMs: number) => boolean;
+type Excuses = Pick<Disturbances, 'isStruck' | 'mayHaveRecovered'>;
 
 export class TailOrder {
+  #latest: Tailed = { seq: 0, deliverySeq: 0, atMs: 0 };
   readonly #jumps: Pair[] = [];
-  /** The last pair of each second. */
+  /** The second one has a number that was used before. */
+  readonly #reuses: Pair[] = [];
+  /** The last two deliveries in a row of each second. */
   readonly #samples = new Map<number, Pair>();
 
-  /** Call it with two deliveries whose numbers follow each other, or with the start and the first one. */
-  note(before: Tailed, after: Tailed): void {
-    if (after.seq !== before.seq + 1) this.#jumps.push([before, after]);
-    this.#samples.set(Math.floor(after.atMs / 1_000), [before, after]);
+  /** A new consumer is requested. */
+  begin(startSeq: number, atMs: number): void {
+    this.#latest = { seq: startSeq - 1, deliverySeq: 0, atMs };
   }
 
-  /** Whether a delivery came at a time when a jump would have counted. */
-  hasJudged(isExcused: Excuse): boolean {
-    return [...this.#samples.values()].some(
-      ([before, after]) => !isExcused(before.atMs, after.atMs),
-    );
+  add(after: Tailed): void {
+    const before = this.#latest;
+    const isFirst = before.deliverySeq === 0;
+    this.#latest = after;
+    if (after.deliverySeq <= before.deliverySeq) this.#reuses.push([before, after]);
+    if (after.deliverySeq !== before.deliverySeq + 1) return;
+    // On a replica that is behind, a consumer may begin before its start.
+    if (isFirst && after.seq <= before.seq) return;
+    if (after.seq !== before.seq + 1) this.#jumps.push([before, after]);
+    if (!isFirst) this.#samples.set(Math.floor(after.atMs / 1_000), [before, after]);
+  }
+
+  /** Whether two deliveries in a row came at a time when a jump would have counted. */
+  hasJudged(faults: Excuses): boolean {
+    return [...this.#samples.values()].some(([one, next]) => !faults.isStruck(one.atMs, next.atMs));
   }
 
   /** @param held  the sequences of the stream's messages at the end */
-  obstacles(held: Iterable<number>, isExcused: Excuse): Obstacle[] {
+  obstacles(held: Iterable<number>, faults: Excuses): Obstacle[] {
     const seqs = [...held].sort((one, other) => one - other);
-    const jumps = this.#jumps.filter(([before, after]) => !isExcused(before.atMs, after.atMs));
+    const jumps = this.#jumps.filter(([one, next]) => !faults.isStruck(one.atMs, next.atMs));
     const skipped = jumps.flatMap(([before, after]) => {
       const { from, to } = windowOf(seqs, { first: before.seq + 1, last: after.seq - 1 });
       return seqs.slice(from, to);
     });
-    const back = jumps.filter(([before, after]) => after.seq <= before.seq);
+    const back = [
+      ...jumps.filter(([before, after]) => after.seq <= before.seq),
+      // A consumer in memory counts from 1 again when its server has restarted.
+      ...this.#reuses.filter(([one, next]) => !faults.mayHaveRecovered(one.atMs, next.atMs)),
+    ];
+    const amount = sumOf(back, ([before, after]) => Math.max(1, before.seq - after.seq + 1));
     return [
       ...proven('skipped', PART, skipped, (seq, amount) => {
         return `an ${PART} skipped ${counted(amount, 'message')} that it holds, the first is ${grouped(seq)}`;
       }),
-      ...proven('redelivered', PART, back, ([before, after], amount) => {
+      ...proven('redelivered', PART, back, ([before, after], times) => {
         const example = `first from ${grouped(before.seq)} to ${grouped(after.seq)}`;
-        return `an ${PART} without acknowledgements went back ${counted(amount, 'time')}, ${example}`;
-      }),
+        return `an ${PART} without acknowledgements went back ${counted(times, 'time')}, ${example}`;
+      }).map((each) => ({ ...each, amount })),
     ];
   }
 }

@@ -18,6 +18,7 @@ import { HEADER_FROM_SIZE } from './ledger.js';
 import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
+import type { SymptomResult } from './stream-result.js';
 import { WORKLOADS } from './workloads/list.js';
 
 const NAMES_SHOWN = 3;
@@ -61,13 +62,14 @@ const REMARKS = new Map([
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
-  [TAIL_ORDER, ' (none came away from a fault)'],
+  [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
 ]);
 /** Checks that the course of a run can prevent. */
 export const SKIPPABLE = {
   content: 'the content',
   afterStall: 'the checks after the stall',
+  afterFailedStep: 'the requests after the one that fails',
   expiry: 'the expiry of the last messages',
   writes: 'writes during the faults',
   contentWithinLimits: 'the content within the limits',
@@ -125,6 +127,7 @@ export function untestedOf(
       replicasOf(config) > 1 && !wasDeposed && DEPOSING,
       ...(noted.get(name) ?? []),
       (result?.servers.length ?? 0) === 0 && SKIPPABLE.content,
+      result?.symptoms.some(failsStep) === true && SKIPPABLE.afterFailedStep,
       (isQueue(config) || result?.matched === 0) &&
         replicasOf(config) > 1 &&
         'the content of the followers',
@@ -147,6 +150,11 @@ export function untestedOf(
     ...leftOut.map((name): [string, string[]] => [plain(name), [LEFT_OUT]]),
     ...entries,
   ]);
+}
+
+/** A step of a workload ends at its first failure. */
+function failsStep({ symptom, parts = [] }: SymptomResult): boolean {
+  return symptom === 'unavailable' && parts.some((part) => part in WORKLOADS);
 }
 
 /** What none of the runs tested. Streams of the same name count as one. */

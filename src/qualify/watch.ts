@@ -86,16 +86,14 @@ export class StreamWatch implements Watched {
   /** Reads from this sequence on. Resolves after the signal. */
   tail(reader: JetStreamAdmin, from: number, signal: AbortSignal): Promise<void> {
     const { name: stream, identify } = this.#options;
-    let latestMs = Date.now();
-    const take = (received: Received, follows: number | null): void => {
-      const own = { seq: received.seq, atMs: Date.now() };
-      if (follows !== null) this.order.note({ seq: follows, atMs: latestMs }, own);
-      latestMs = own.atMs;
+    const onStart = (startSeq: number): void => this.order.begin(startSeq, Date.now());
+    const onMessage = (received: Received, deliverySeq: number): void => {
+      this.order.add({ seq: received.seq, deliverySeq, atMs: Date.now() });
       const message = identify(foundInDelivery(received));
       this.#note(received.seq, message);
       if (message) this.held.add(received.seq);
     };
-    return tailUntil(reader, { stream, from }, take, signal);
+    return tailUntil(reader, { stream, from }, { onStart, onMessage }, signal);
   }
 
   /**

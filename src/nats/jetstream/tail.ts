@@ -12,38 +12,34 @@ const HEARTBEAT_MS = 1_000;
 const SILENCE_MS = 3_000;
 const INACTIVE_MS = 5_000;
 
-/**
- * Resolves after the signal.
- *
- * @param onMessage  also gets the sequence that it has to follow; null: a delivery in between was lost
- */
+export interface TailListener {
+  /** A consumer is requested, and takes the place of the one before. */
+  readonly onStart: (startSeq: number) => void;
+  readonly onMessage: (message: Received, deliverySeq: number) => void;
+}
+
+/** Resolves after the signal. */
 export async function tailUntil(
   admin: JetStreamAdmin,
   { stream, from }: { readonly stream: string; readonly from: number },
-  onMessage: (message: Received, follows: number | null) => void,
+  { onStart, onMessage }: TailListener,
   signal: AbortSignal,
 ): Promise<void> {
   const { connection } = admin;
   const fields = new ReplySubject();
   let startSeq = from;
   let frames = 0;
-  /** The number of the current consumer's latest delivery. */
-  let latest: number;
   const callback = (error: unknown, message: Msg): void => {
     if (error !== null) return;
     frames++;
     const { subject, data, headers, reply = '' } = message;
     if (fields.read(Buffer.from(reply)) !== null) return answerStatus(connection, message);
     const { seq, timestamp, deliverySeq } = fields;
-    // On a replica that is behind, a consumer may begin before its start.
-    const before = latest === 0 ? Math.min(startSeq, seq) - 1 : startSeq - 1;
-    const follows = latest === deliverySeq - 1 ? before : null;
-    latest = deliverySeq;
     startSeq = seq + 1;
-    onMessage({ subject, data, headers, seq, timestamp }, follows);
+    onMessage({ subject, data, headers, seq, timestamp }, deliverySeq);
   };
   while (!signal.aborted && !connection.isClosed()) {
-    latest = 0;
+    onStart(startSeq);
     const deliverSubject = createInbox();
     const inbox = connection.subscribe(deliverSubject, { callback });
     const times = { heartbeatMs: HEARTBEAT_MS, inactiveMs: INACTIVE_MS };

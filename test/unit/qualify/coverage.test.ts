@@ -105,13 +105,19 @@ it('not every stream that lockstep generated has to meet a fault', () => {
 });
 
 describe('not tested', () => {
-  function untested(streams: object[], met: readonly Met[], count = 0): Untested {
+  function untested(
+    streams: object[],
+    met: readonly Met[],
+    count = 0,
+    symptoms: object[] = [],
+  ): Untested {
     const [plan, faults] = runOf(streams, met);
     const results = plan.streams.map(({ config: { name } }) => {
       return {
         name,
         verdict: 'held',
         servers: ['n1'],
+        symptoms,
         removedByOrigin: 0,
         removedByLimits: count,
         refusedAsFull: count,
@@ -153,6 +159,14 @@ describe('not tested', () => {
     expect(texts({ subjects: ['a.x'] })).toContain(
       "the consumers' deliver_policy and filter_subjects",
     );
+  });
+
+  it.each([
+    ['deletes', true],
+    ['load', false],
+  ])('are the later requests of a step, if %s fails: %s', (part, isNamed) => {
+    const topics = untested([A], [], 0, [{ symptom: 'unavailable', parts: [part] }]).get('A');
+    expect(topics?.includes(SKIPPABLE.afterFailedStep)).toBe(isNamed);
   });
 
   it('is scaling, if an update left the replicas as they were', () => {

@@ -89,13 +89,15 @@ it.each<[Record<string, string>, Record<string, string>, number]>([
 
 it.each([
   ['in order', [5, 6, 7], 5, 0, 0],
-  ['below first_seq', [1, 2, 3], 5, 0, 1],
+  ['below first_seq', [1, 2, 3], 5, 0, 3],
   ['out of order', [5, 7, 6], 0, 0, 1],
+  ['far out of order', [6, 7, 8, 5], 0, 0, 3],
   ['out of order during the faults', [6, 5, 7], 0, 2, 0],
-])('messages that are acknowledged %s', (_, seqs, firstSeq, calmMs, length) => {
+])('messages that are acknowledged %s', (_, seqs, firstSeq, calmMs, amount) => {
   const ledger = new Ledger(0);
   for (const [at, seq] of seqs.entries()) ledger.acknowledge(ledger.add('a', 16, at + 1), seq);
-  expect(misnumbered(ledger.messages, firstSeq, calmMs)).toHaveLength(length);
+  const amounts = misnumbered(ledger.messages, firstSeq, calmMs).map((each) => each.amount);
+  expect(amounts).toEqual(amount === 0 ? [] : [amount]);
 });
 
 it('a header takes its bytes from the size of a message', () => {
@@ -135,7 +137,11 @@ it('a copy answers for a refused message, unless its origin gave it out too', ()
   const ledger = new Ledger(0);
   const refused = Object.assign(ledger.add('a', 16, 0), { isRejected: true });
   ledger.add('a', 16, 0);
-  const places = new Places({ acknowledged: ledger.acknowledged, mayForget: () => false });
+  const places = new Places({
+    acknowledged: ledger.acknowledged,
+    mayForget: () => false,
+    mayCopyAgain: () => false,
+  });
   expect(copiedRefusals([{ ledger, places }], () => null)).toEqual([]);
   expect(copiedRefusals([{ ledger, places }], () => 7)).toMatchObject([{ amount: 1 }]);
   places.note(1, refused, 0);

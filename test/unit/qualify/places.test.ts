@@ -1,7 +1,7 @@
 /** Which reads of a stream contradict each other, or its acknowledgements. */
 import { expect, it } from 'vitest';
 import { Ledger } from '../../../src/qualify/ledger.js';
-import { Places } from '../../../src/qualify/places.js';
+import { isExplained, Places } from '../../../src/qualify/places.js';
 
 /** `stored` was acknowledged as 9, and `open` and `other` got no answer. Any other name is a marker's subject. */
 type Reads = readonly (readonly [seq: number, name: string])[];
@@ -10,9 +10,12 @@ interface Given {
   readonly hasSources?: boolean;
   /** Its only server crashed then. The reads are at 10, 20 and so on. */
   readonly crashMs?: number;
+  /** A fault made it fetch from its source again then. */
+  readonly faultMs?: number;
 }
 
-function placesAfter(reads: Reads, { hasSources = false, crashMs = -1 }: Given = {}): Places {
+function placesAfter(reads: Reads, given: Given = {}): Places {
+  const { hasSources = false, crashMs = -1, faultMs = -1 } = given;
   const ledger = new Ledger(0);
   const messages = new Map(
     ['stored', 'open', 'other'].map((name) => [name, ledger.add('a', 16, 0)]),
@@ -20,6 +23,7 @@ function placesAfter(reads: Reads, { hasSources = false, crashMs = -1 }: Given =
   const places = new Places({
     acknowledged: hasSources ? null : ledger.acknowledged,
     mayForget: (fromMs, untilMs) => fromMs <= crashMs && crashMs <= untilMs,
+    mayCopyAgain: (fromMs, untilMs) => fromMs <= faultMs && faultMs <= untilMs,
   });
   for (const [at, [seq, name]] of reads.entries())
     places.note(seq, messages.get(name) ?? name, 10 * (at + 1));
@@ -27,9 +31,9 @@ function placesAfter(reads: Reads, { hasSources = false, crashMs = -1 }: Given =
   return places;
 }
 
-function symptomsOf(reads: Reads, given: Given = {}, mayCopyAgain = false): string[] {
+function symptomsOf(reads: Reads, given: Given = {}): string[] {
   return placesAfter(reads, given)
-    .conflicts(mayCopyAgain)
+    .conflicts()
     .map(({ symptom }) => symptom);
 }
 
@@ -109,7 +113,8 @@ it('a stream with sources has its own sequences, and may fetch again what it has
     ),
   ).toEqual([]);
   expect(symptomsOf(MOVED, { hasSources })).toEqual(['shifted']);
-  expect(symptomsOf(MOVED, { hasSources }, true)).toEqual([]);
+  expect(symptomsOf(MOVED, { hasSources, faultMs: 15 })).toEqual([]);
+  expect(symptomsOf(MOVED, { hasSources, faultMs: 5 })).toEqual(['shifted']);
 });
 
 it.each([
@@ -124,3 +129,11 @@ it.each([
     expect(placesAfter([[seq, 'a']], { crashMs }).beyond(5, dueMs)).toHaveLength(length);
   },
 );
+
+it.each([
+  ['shifted', 2, true],
+  ['shifted', 60, false],
+  ['changed', 1, false],
+] as const)('one duplicate explains %s reads, %i of them: %s', (symptom, amount, expected) => {
+  expect(isExplained({ symptom, amount }, [{ symptom: 'duplicated', amount: 1 }])).toBe(expected);
+});
