@@ -20,6 +20,8 @@ const LATEST = 20;
 const PURGE_SEQ_MIN = 2;
 /** A purge after the faults removes only this many messages, because the rest is evidence. */
 const PURGED_AT_END = 2;
+/** A message that is sent this long before the end of the faults has met some of them. */
+const OLD_MS = 5_000;
 
 /** The failure of a step that has asked no server. */
 export const NOTHING_TO_REMOVE = 'it has no message to remove';
@@ -52,7 +54,12 @@ class Deletes implements Client {
   readonly #removals: Removal[] = [];
   /** The sequences that a delete did not find, while no fault could give it to a wrong leader. */
   readonly #unfound = new Set<number>();
-  #wasAudited = false;
+  /** What the first reading has shown; null: there was none. */
+  #read: Seen['held'] | null = null;
+  /** The steps after the faults. */
+  #rounds = 0;
+  /** A purge beyond this sequence would hide how the delete of an old message went. */
+  #oldestDeleted = Infinity;
 
   constructor(context: Context) {
     this.#context = context;
@@ -73,7 +80,7 @@ class Deletes implements Client {
   }
 
   audit(seen: Seen): Obstacle[] {
-    this.#wasAudited = true;
+    this.#read ??= seen.held;
     // A copy that is behind may not have come to the request yet.
     const copies = seen.copies.filter(({ upTo }) => upTo === Infinity);
     const revived = revivedIn(
@@ -159,7 +166,7 @@ class Deletes implements Client {
     known: readonly Published[],
     allows: (key: string) => boolean,
   ): Promise<string | null> {
-    const { publisher, subjectOf, disturbances } = this.#context;
+    const { publisher, subjectOf } = this.#context;
     for (const erases of allows('deny_delete') ? [false, true] : []) {
       // With a limit, only the newest message is sure to be there.
       const newest = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
@@ -168,18 +175,34 @@ class Deletes implements Client {
     }
     const kept = (): Published[] =>
       known.filter((each) => this.releasedMs(each.seq!, each) === Infinity);
-    const older = kept().filter(({ sentMs }) => this.#wasAudited && sentMs < disturbances.overMs);
-    // The purges would take the oldest one, and so hide a delete that does not find it.
-    const targets = [kept().at(-2) ?? known[0]!, older[Math.floor(older.length / 2)] ?? []].flat();
-    if (allows('deny_delete')) for (const each of new Set(targets)) await this.#delete(each, false);
+    if (allows('deny_delete')) {
+      await this.#delete(kept().at(-2) ?? known[0]!, false);
+      await this.#deleteOld(kept());
+    }
+    const subjects = [...new Set(known.map(subjectOf))];
+    const next = subjects[this.#rounds++ % subjects.length]!;
     if (!allows('deny_purge')) return null;
-    for (const subject of [subjectOf(known.at(-1)!), null]) {
-      const own = kept().filter((each) => subject === null || subjectOf(each) === subject);
+    for (const subject of [next, null]) {
+      const own = kept().filter(
+        (each) =>
+          each.seq! <= this.#oldestDeleted && (subject === null || subjectOf(each) === subject),
+      );
       // It would also remove what an earlier purge has left, so a reading has to come first.
-      const below = this.#wasAudited ? own[PURGED_AT_END] : undefined;
+      const below = this.#read === null ? undefined : own[PURGED_AT_END];
       await this.#purge((below ?? known[0]!).seq!, subject);
     }
     return null;
+  }
+
+  /** Deletes or erases a message from before the end of the faults, once a reading has shown it. */
+  async #deleteOld(kept: readonly Published[]): Promise<void> {
+    const { overMs } = this.#context.disturbances;
+    const old = kept.findLast(
+      ({ seq, sentMs }) => sentMs < overMs - OLD_MS && this.#read?.has(seq!),
+    );
+    if (old === undefined) return;
+    this.#oldestDeleted = Math.min(this.#oldestDeleted, old.seq!);
+    await this.#delete(old, this.#rounds % 2 === 1);
   }
 
   async #delete(message: Published, erases: boolean): Promise<boolean> {

@@ -15,7 +15,7 @@ import type { Obstacle } from '../symptoms.js';
 import { changedSettings } from './consumer-changes.js';
 import type { Changeable, Client, Context, Workload } from './workload.js';
 
-/** With this many streams and consumers, one is deleted before another is created. */
+/** With this many streams and consumers beside the oldest ones, one is deleted before another is created. */
 const LIVING_MAX = 4;
 
 export const lifecycle: Workload = {
@@ -117,8 +117,13 @@ class Lifecycle implements Client {
     const { prng, consumers } = this.#context;
     // An update could repair a damaged consumer, so only some consumers are updated.
     const changed = (this.#changed ??= consumers().filter(() => prng.chance('changed', 1, 3)));
-    const living = this.#assets.filter(isLiving);
-    if (changed.length > 0 && prng.chance('read', 1, 3)) {
+    // The oldest of each kind is kept for the requests after the faults.
+    const oldest = this.#kinds.map((kind) => oldestOf(kind, this.#assets));
+    const lacking = this.#kinds.find((_, at) => oldest[at] === undefined);
+    const living = this.#assets.filter((each) => isLiving(each) && !oldest.includes(each));
+    if (lacking !== undefined) {
+      await this.#set(this.#add(lacking), 'created');
+    } else if (changed.length > 0 && prng.chance('read', 1, 3)) {
       await prng.pick('consumer', changed).change();
     } else if (living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2))) {
       const kind = prng.chance('consumer', 2, 3) ? this.#kinds.at(-1)! : 'stream';
@@ -134,7 +139,7 @@ class Lifecycle implements Client {
     // An update could repair a consumer, so its check has to come first.
     if (this.#sound !== null) {
       for (const consumer of this.#context.consumers()) await consumer.change();
-      await this.#deleteOldest(this.#sound);
+      await this.#changeOldest(this.#sound);
     }
     for (const kind of this.#kinds) {
       for (const state of ['updated', null]) {
@@ -145,13 +150,12 @@ class Lifecycle implements Client {
     }
   }
 
-  /** A failed request is repeated, because the deletion of a newer one would prove less. */
-  async #deleteOldest(sound: readonly Asset[]): Promise<void> {
-    const oldest = (this.#oldest ??= this.#kinds.flatMap(
-      (kind) => sound.find((each) => each.kind === kind && isLiving(each)) ?? [],
-    ));
+  /** Updates and deletes them. A failed request is repeated, because one for a newer asset would prove less. */
+  async #changeOldest(sound: readonly Asset[]): Promise<void> {
+    const oldest = (this.#oldest ??= this.#kinds.flatMap((kind) => oldestOf(kind, sound) ?? []));
     for (const asset of [...oldest]) {
-      const isRepeated = !isLiving(asset);
+      const isRepeated = asset.states.includes(null);
+      if (!isRepeated) await this.#set(asset, 'old');
       await this.#set(asset, null).catch((error: unknown) => {
         if (!isRepeated || apiErrorOf(error) !== API_ERROR[`${asset.kind}NotFound`]) throw error;
         asset.states = [null];
@@ -199,6 +203,10 @@ class Lifecycle implements Client {
       ? admin.deleteExisting(name, null)
       : admin.deleteExisting(stream, name);
   }
+}
+
+function oldestOf(kind: Asset['kind'], assets: readonly Asset[]): Asset | undefined {
+  return assets.find((each) => each.kind === kind && isLiving(each));
 }
 
 function isLiving({ states }: Asset): boolean {

@@ -33,7 +33,7 @@ class Rollups implements Client {
   #failed = 0;
   /**
    * The subjects that have got a message at the start, and wait for their rollup after the faults.
-   * A later rollup would hide what a refused one has removed, so there is a spare one.
+   * A later rollup would hide what a failed one has removed, so they take turns.
    */
   #old: string[] | null = null;
 
@@ -108,15 +108,14 @@ class Rollups implements Client {
     getOrInsert(this.#rollups, subject, () => []).push(message);
     if (failure === null) this.confirmed++;
     else this.#failed++;
-    if (isOld && failure === null) this.#old = [];
-    else if (isOld && message.isRejected === true) this.#old = this.#old!.slice(-1);
+    if (isOld) this.#old = [...this.#old!.slice(1), ...(failure === null ? [] : [old])];
     return failure;
   }
 
   /** Returns their subjects; null: one was not acknowledged. */
   async #sendOld(): Promise<string[] | null> {
     const { publisher, configs } = this.#context;
-    const subjects = ['rollup', 'rollupspare'].map((name) => ownSubject(configs()[0]!, name)!);
+    const subjects = ['rollup', 'rollupb'].map((name) => ownSubject(configs()[0]!, name)!);
     for (const subject of subjects)
       if ((await publisher.send(subject, {})).failure !== null) return null;
     return subjects;

@@ -235,6 +235,9 @@ export class Model {
   }
 
   #put(all: Map<string, Json>, name: string, config: Json): Promise<Json> {
+    const isOld = (this.#createdMs.get(name) ?? Infinity) < Date.now() - 5_000;
+    if (isOld && all === this.#streams && this.#has('cannot update an old stream'))
+      return Promise.reject(new LockstepError('timeout', REFUSAL));
     return this.#ask(() => {
       const isUpdate = all.has(name);
       if (!isUpdate) this.#createdMs.set(name, Date.now());

@@ -9,6 +9,7 @@ it.each([
   const disturbances = { areOn: true };
   const old = new Set<string>();
   const refused: string[] = [];
+  const taken: string[] = [];
   const send = (subject: string, headers: object): object => {
     if (disturbances.areOn) old.add(subject);
     const isRejected =
@@ -17,7 +18,7 @@ it.each([
       old.has(subject) &&
       refused.length < refusals;
     if (isRejected) refused.push(subject);
-    else expect(refused[0]).not.toBe(subject);
+    else if ('Nats-Rollup' in headers && !disturbances.areOn) taken.push(subject);
     return { message: { subject, isRejected }, failure: isRejected ? 'refused' : null };
   };
   const configs = (): object[] => [{ name: 'S', subjects: ['s.*'] }];
@@ -26,4 +27,6 @@ it.each([
   await step();
   disturbances.areOn = false;
   expect([await step(), await step(), await step()]).toEqual(failures);
+  // The refused subject has its next turn after the other one.
+  expect([...refused, ...taken].slice(1, 3).indexOf(refused[0]!)).toBe(1);
 });
