@@ -8,7 +8,7 @@ import { FULL_REFUSAL } from './config.js';
 import type { Span } from './disturbances.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { Room } from './room.js';
-import { countBelow, windowOf } from './sightings.js';
+import { countBelow, windowOf, type Sighting } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { partsOf, type Obstacle } from './symptoms.js';
 import { NOTHING_TO_REMOVE } from './workloads/deletes.js';
@@ -82,19 +82,20 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const blockedMs = Math.min(own.fullFromMs, own.tooLargeFromMs(selected));
   const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
   const isKept = !inputs.some(({ mayLackMessages }) => mayLackMessages);
-  const advancesMs = advancesIn(stream);
-  const attempts = owed(due, [...advancesMs, blockedMs], () => isKept);
+  const advances = advancesIn(stream);
+  const attempts = owed(due, [...advances.map(({ atMs }) => atMs), blockedMs], () => isKept);
   const staysDue = isKept && blockedMs === Infinity;
   const stuck = stalled(
     [{ symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts }],
     staysDue,
   );
-  // Its consumers owe nothing while they wait for it.
-  const waitsMs = (stuck.length > 0 ? due : []).flatMap(({ sentMs }) => {
-    const copiedMs = advancesMs[countBelow(advancesMs, sentMs)] ?? Infinity;
-    return copiedMs - sentMs > rules.limitMs / 2 ? sentMs : [];
-  });
-  const consumers = stalled(consumersOf(stream, due, rules, [blockedMs, ...waitsMs]), staysDue);
+  const lasts = advances.map(({ last }) => last);
+  // Its consumers owe nothing while they wait for it. A report comes after the delivery, so it is dated back.
+  const heldMs = (seq = Infinity): number =>
+    stuck.length === 0
+      ? 0
+      : (advances[countBelow(lasts, seq)]?.atMs ?? Infinity) - rules.limitMs / 2;
+  const consumers = stalled(consumersOf(stream, due, rules, [blockedMs], heldMs), staysDue);
   return [...stuck, ...consumers, ...updates];
 }
 
@@ -158,12 +159,16 @@ function updatesOf({ revisions, updates }: TestedStream): Duty[] {
   return [...lags, { symptom: 'unavailable', parts, text: 'it took no update', attempts }];
 }
 
-/** @param endsMs  from then on no message is due that was sent before */
+/**
+ * @param endsMs  from then on no message is due that was sent before
+ * @param heldMs  before then a sequence is not due. Undefined: the consumer has not delivered the message.
+ */
 function consumersOf(
   { consumers }: TestedStream,
   due: readonly Published[],
   { removedMs }: PauseRules,
   endsMs: readonly number[] = [],
+  heldMs: (seq: number | undefined) => number = () => 0,
 ): Duty[] {
   return consumers.flatMap((consumer): Duty[] => {
     const { name, firstDeliveriesMs, deliveredSeqs, acknowledgements, redeliveries } = consumer;
@@ -174,8 +179,11 @@ function consumersOf(
         ...about,
         symptom: 'undelivered',
         text: `its consumer ${name} delivered nothing new`,
-        attempts: owed(own, [...firstDeliveriesMs, ...endsMs], (message) =>
-          deliveredSeqs.has(message),
+        attempts: owed(
+          own,
+          [...firstDeliveriesMs, ...endsMs],
+          (message) => deliveredSeqs.has(message),
+          (message) => Math.max(message.sentMs, heldMs(deliveredSeqs.get(message))),
         ),
       },
       ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
@@ -200,9 +208,10 @@ function owed(
   messages: readonly Published[],
   progressMs: readonly number[],
   staysDue: (message: Published) => boolean,
+  dueMs = ({ sentMs }: Published): number => sentMs,
 ): Due[] {
   return [
-    ...messages.map((each) => ({ atMs: each.sentMs, hasFailed: true, staysDue: staysDue(each) })),
+    ...messages.map((each) => ({ atMs: dueMs(each), hasFailed: true, staysDue: staysDue(each) })),
     ...progressMs.map((atMs) => ({ atMs, hasFailed: false })),
   ];
 }
@@ -223,17 +232,17 @@ function owedAgain(
 }
 
 /** When any copy was first seen with a later message that is no delete marker. */
-function advancesIn({ watch, markers }: TestedStream): number[] {
+function advancesIn({ watch, markers }: TestedStream): Pick<Sighting, 'last' | 'atMs'>[] {
   const all = [...watch.sightings.values()].flat().sort((one, other) => one.atMs - other.atMs);
   const seqs = [...markers.keys()].sort((one, other) => one - other);
-  const timesMs: number[] = [];
+  const advances = [];
   let furthest = 0;
   for (const { last, atMs } of all) {
     const { from, to } = windowOf(seqs, { first: furthest + 1, last });
-    if (last - furthest > to - from) timesMs.push(atMs);
+    if (last - furthest > to - from) advances.push({ last, atMs });
     furthest = Math.max(furthest, last);
   }
-  return timesMs;
+  return advances;
 }
 
 /** The length of each row of failures. */

@@ -115,7 +115,7 @@ function pausesIn(part: Part, given: Given): Obstacle[] {
   const origin = { ledger: { messages }, periods: periodsOf(), origin: null, publisher };
   const [idleFrom, idleUntil] = given.consumerPause ?? [0, 0];
   const firstDeliveriesMs = arrivals(given.consumerPause ? 'mirror' : 'delivery')
-    .filter(({ last }) => last <= idleFrom || last > idleUntil)
+    .filter(({ last }) => last - 1 <= idleFrom || last > idleUntil)
     .map(({ atMs }) => atMs);
   const stream = {
     ...origin,
@@ -210,6 +210,8 @@ it.each([
 it('a pause of a mirror explains only the same pause of its consumer', () => {
   expect(symptomsOf('mirror', { consumerPause: [10, 70] })).toEqual(['stuck']);
   expect(symptomsOf('mirror', { consumerPause: [80, 140] })).toEqual(['stuck', 'undelivered']);
+  const [, own] = pausesIn('mirror', { pause: [90, 135], consumerPause: [75, 140] });
+  expect(own).toMatchObject({ symptom: 'undelivered', amount: 65 });
 });
 
 it('a mirror that a new limit blocks has not stalled', () => {
