@@ -40,6 +40,7 @@ export class Disturbances {
   /** Both by fault. */
   readonly #holds = new Map<string, Span>();
   readonly #upsets = new Map<string, Span>();
+  readonly #attempts: Span[] = [];
 
   /** The partitions that are in effect. */
   readonly partitions = new Set<string>();
@@ -54,6 +55,11 @@ export class Disturbances {
   /** A fault begins that can lose messages or move leaders. @param lasts  until `release` */
   upset(id: string, fromMs: number, lasts: boolean): void {
     this.#upsets.set(id, { fromMs, untilMs: lasts ? Infinity : fromMs });
+  }
+
+  /** A step-down or a scaling was requested for this time. Each request can have acted, also without an answer. */
+  attempt(span: Span): void {
+    this.#attempts.push(span);
   }
 
   /** A fault begins to keep what is sent, and delivers it when it ends. */
@@ -128,12 +134,19 @@ export class Disturbances {
     return this.#meetsUpset(fromMs - UNSETTLED_MS.after, untilMs + SEEN_WITHIN_MS);
   }
 
+  /** The same for an election that was seen at one of these times, with or without a fault. */
+  followsElection(electionsMs: readonly number[], fromMs: number, untilMs: number): boolean {
+    return electionsMs.some(
+      (atMs) => atMs >= fromMs - UNSETTLED_MS.after && atMs <= untilMs + SEEN_WITHIN_MS,
+    );
+  }
+
   /** Whether a fault itself can have been in effect between these times, without what follows it. */
   readonly isStruck = (fromMs: number, untilMs: number): boolean =>
     this.#meetsUpset(fromMs - SEEN_WITHIN_MS, untilMs + SEEN_WITHIN_MS);
 
   #meetsUpset(fromMs: number, untilMs: number): boolean {
-    return [...this.#upsets.values()].some(
+    return [...this.#upsets.values(), ...this.#attempts].some(
       (upset) => upset.fromMs <= untilMs && fromMs <= upset.untilMs,
     );
   }

@@ -4,6 +4,7 @@ import { toleratedOf } from '../base/membership.js';
 import { counted, groupedRange } from '../base/text.js';
 import type { Checked } from './check.js';
 import { isInMemory, isQueue, writesLate } from './config.js';
+import { leavesPlaces } from './places.js';
 import type { JudgeOptions, Reading } from './stream-copies.js';
 import { undecided, type Reason } from './stream-result.js';
 import type { TestedStream } from './stream.js';
@@ -103,5 +104,5 @@ export class Doubts {
 function movesSequences(reason: Reason): boolean {
   const isOwn =
     reason.symptom !== null && reason.consumer === null && reason.workload !== 'lifecycle';
-  return isOwn && MOVE_SEQUENCES.includes(reason.symptom);
+  return isOwn && MOVE_SEQUENCES.includes(reason.symptom) && !leavesPlaces(reason);
 }

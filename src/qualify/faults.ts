@@ -161,7 +161,7 @@ export class FaultSchedule {
 
   async #inject(progress: Progress): Promise<void> {
     const { fault, outcome } = progress;
-    const { bed, monitor, onError } = this.#options;
+    const { bed, monitor, disturbances, onError } = this.#options;
     // An update moves no leader, and a fault just after it has to meet the work that it began.
     let isUrgent = this.#followsUpdateAtOnce(fault);
     const look = async (): Promise<void> => {
@@ -177,12 +177,15 @@ export class FaultSchedule {
       outcome.reason = NO_REPLICAS;
       return;
     }
+    const fromMs = Date.now();
     try {
       if (await this.#injector.injectWhenPossible(fault, { withinMs: TARGET_WAIT_MS, look }))
         return;
     } catch (error) {
       onError(new LockstepError('harness', `${fault.id}: ${toErrorData(error).message}`));
       return;
+    } finally {
+      if (upsets(fault) && !lasts(outcome)) disturbances.attempt({ fromMs, untilMs: Date.now() });
     }
     const seen = outcome.reason ?? (await this.#obstacle(fault));
     outcome.reason = `it was not possible within ${duration(TARGET_WAIT_MS)}: ${seen}`;
@@ -320,8 +323,7 @@ export class FaultSchedule {
         bed.serverOf(each),
       );
       if (outcome.kind === 'partition') disturbances.partitions.add(id);
-      if (upsets(progress.fault))
-        disturbances.upset(id, fromMs, holds || factsOf(outcome.kind).ends !== undefined);
+      if (upsets(progress.fault)) disturbances.upset(id, fromMs, lasts(outcome));
       outcome.met = this.#metBy(progress, event);
     }
     if (links !== undefined) outcome.links = links.text;
@@ -355,6 +357,10 @@ export class FaultSchedule {
 
 function upsets({ action }: StreamFaultPlan): boolean {
   return action.kind === 'update' ? 'num_replicas' in action.changes : action.kind !== 'reload';
+}
+
+function lasts({ kind }: FaultOutcome): boolean {
+  return kind === 'freeze' || kind === 'partition' || factsOf(kind).ends !== undefined;
 }
 
 function subjectOf({ action, streams }: StreamFaultPlan): Pick<FaultOutcome, 'on' | 'consumer'> {

@@ -49,6 +49,7 @@ export class LastLook {
       ...goneAfterReading(this.#stream, copies, disturbances),
       ...this.#stream.consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
       ...this.#stream.alterations.obstacles,
+      ...this.#stream.watch.order.obstacles(seen?.held.keys() ?? [], disturbances),
       ...(overwritten === null ? [] : [overwritten]),
     ];
     return [...changes, ...found.map(symptomOf)];

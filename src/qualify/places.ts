@@ -2,7 +2,7 @@
  * Records what each reader gets under each sequence of a stream. The content of a sequence must never
  * change, and a message must have only one sequence. Times are milliseconds since 1970.
  */
-import { sumOf } from '../base/collections.js';
+import { maxOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { Published } from './ledger.js';
 import { proven, type Obstacle, type Symptom } from './symptoms.js';
@@ -12,6 +12,7 @@ const ALSO_SHOWS_AS: Partial<Record<Symptom, Symptom>> = {
   shifted: 'duplicated',
   changed: 'diverged',
 };
+const BESIDE_PLACES = ['headers', 'timestamps', 'bytes', 'order'];
 /** Two messages in each other's place contradict two reads. More than that is damage of its own. */
 const READS_PER_FINDING = 2;
 
@@ -42,8 +43,6 @@ export interface PlaceRules {
   readonly acknowledged: ReadonlySet<number> | null;
   /** Whether its only copy can have lost its latest messages between two times. */
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
-  /** Whether a fault between two times can have made it fetch a message from its source again. */
-  readonly mayCopyAgain: (fromMs: number, untilMs: number) => boolean;
 }
 
 export class Places {
@@ -79,8 +78,9 @@ export class Places {
     read.lastMs = atMs;
   }
 
-  conflicts(): Obstacle[] {
-    const { acknowledged, mayForget, mayCopyAgain } = this.#rules;
+  /** @param mayCopyAgain  whether it can have fetched a message from its source again between two times */
+  conflicts(mayCopyAgain: PlaceRules['mayForget']): Obstacle[] {
+    const { acknowledged, mayForget } = this.#rules;
     const isUnexplained = ({ fromMs, untilMs }: Conflict): boolean => !mayForget(fromMs, untilMs);
     const moved: Pair[] = this.#moved.filter(
       (each) => isUnexplained(each) && !mayCopyAgain(each.fromMs, each.untilMs),
@@ -128,10 +128,17 @@ export class Places {
 /** Wrong content contradicts earlier reads too, and is reported only once. */
 export function isExplained(
   { symptom, amount }: Pick<Obstacle, 'symptom' | 'amount'>,
-  known: readonly Pick<Obstacle, 'symptom' | 'amount'>[],
+  known: readonly (Pick<Obstacle, 'symptom' | 'amount'> & Partial<Pick<Obstacle, 'parts'>>)[],
 ): boolean {
-  const alike = known.filter((each) => [symptom, ALSO_SHOWS_AS[symptom]].includes(each.symptom));
-  return amount <= READS_PER_FINDING * sumOf(alike, (each) => each.amount);
+  const alike = known.filter(
+    (each) => [symptom, ALSO_SHOWS_AS[symptom]].includes(each.symptom) && !leavesPlaces(each),
+  );
+  return amount <= READS_PER_FINDING * maxOf([0, ...alike.map((each) => each.amount)]);
+}
+
+/** Whether a finding says nothing about which message has which sequence. */
+export function leavesPlaces({ parts = [] }: Partial<Pick<Obstacle, 'parts'>>): boolean {
+  return parts.length > 0 && parts.every((part) => BESIDE_PLACES.includes(part));
 }
 
 function distinct(pairs: readonly Pair[]): Pair[] {

@@ -238,10 +238,10 @@ export class StreamJudge {
 
   /** What its reads so far prove. */
   #contradictions(known: readonly (Obstacle | Reason)[]): Obstacle[] {
-    const { origins, places } = this.stream;
+    const { origins, places, refetchRule } = this.stream;
     const symptoms = known.filter((each) => each.symptom !== null);
     return [
-      ...places.conflicts().filter((each) => !isExplained(each, symptoms)),
+      ...places.conflicts(refetchRule()).filter((each) => !isExplained(each, symptoms)),
       ...copiedRefusals(origins, (message) => places.seqOf(message)),
     ];
   }

@@ -104,6 +104,7 @@ export class TestedStream {
   readonly watch: StreamWatch;
   readonly alterations: Alterations;
   readonly places: Places;
+  readonly refetchRule: Context['refetchRule'];
   /** Of each message that was read, with its headers. */
   readonly sizes = new Map<Published, number>();
   readonly fillBlocks: number;
@@ -141,11 +142,17 @@ export class TestedStream {
         .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
         .some(({ server }) => this.watch.sightings.has(server));
     const acknowledged = hasSources(config) ? null : this.ledger.acknowledged;
-    const mayCopyAgain: Context['mayCopyAgain'] = (fromMs, untilMs) =>
-      hasSources(config) &&
-      (mayForget(fromMs, untilMs) ||
-        (this.mayCopyAgain && shared.disturbances.mayHaveRecovered(fromMs, untilMs)));
-    this.places = new Places({ acknowledged, mayForget, mayCopyAgain });
+    this.places = new Places({ acknowledged, mayForget });
+    this.refetchRule = () => {
+      const { disturbances } = shared;
+      const { mayCopyAgain, watch } = this;
+      const mayHaveLed = (fromMs: number, untilMs: number): boolean =>
+        disturbances.mayHaveRecovered(fromMs, untilMs) ||
+        disturbances.followsElection(watch.electionsMs, fromMs, untilMs);
+      return (fromMs, untilMs) =>
+        hasSources(config) &&
+        (mayForget(fromMs, untilMs) || (mayCopyAgain && mayHaveLed(fromMs, untilMs)));
+    };
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
     this.revisions = new Revisions(config, origin?.revisions ?? null);
@@ -163,7 +170,7 @@ export class TestedStream {
       consumers: () => this.consumers,
       mayForget,
       mayLackMessages: () => this.mayLackMessages,
-      mayCopyAgain,
+      refetchRule: this.refetchRule,
     });
     this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));
     this.workloads = new Map(

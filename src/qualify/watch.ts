@@ -37,6 +37,9 @@ export class StreamWatch implements Watched {
   readonly holes = new Map<string, Map<number, number>>();
   readonly strays = new Map<number, Published | null>();
   readonly order = new TailOrder();
+  /** When its leader was seen to change. */
+  readonly electionsMs: number[] = [];
+  #leader: string | null = null;
   /** By server that is outside the stream's group: the report of the fullest copy. */
   readonly #outside = new Map<string, Report>();
   readonly #options: WatchOptions;
@@ -66,6 +69,9 @@ export class StreamWatch implements Watched {
       own.push(isKept ? { ...own.pop()!, untilMs: atMs } : now);
     }
     this.#noteOutside(monitor, atMs);
+    const leader = monitor.leaderOf(this.#options.name);
+    if (leader !== this.#leader && this.#leader !== null) this.electionsMs.push(atMs);
+    this.#leader = leader;
   }
 
   /** A server that starts also answers without a copy, but then its group is not complete. */

@@ -226,7 +226,8 @@ export class TestedConsumer implements Client, Changeable {
 
   /** What its deliveries so far prove by themselves. */
   wrongDeliveries(seen: Seen): Obstacle[] {
-    const { mayForget, mayCopyAgain, disturbances } = this.#context;
+    const { mayForget, refetchRule, disturbances } = this.#context;
+    const mayCopyAgain = refetchRule();
     const { isUpset, isHeld, passedUntilMs, overMs } = disturbances;
     // One replica confirms an acknowledgement before it writes it.
     const excuses = { mayForget, mayCopyAgain, isUpset, isHeld, passedUntilMs, overMs };

@@ -47,8 +47,11 @@ export interface Context {
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
   /** Whether a limit or a client can have removed a message. */
   readonly mayLackMessages: () => boolean;
-  /** Whether a fault between these times can have made it fetch a message from its source again. */
-  readonly mayCopyAgain: (fromMs: number, untilMs: number) => boolean;
+  /**
+   * Returns whether a fault or an election between two times can have made it fetch a message from its
+   * source again. It reads the whole ledger, so call it once for a check.
+   */
+  readonly refetchRule: () => (fromMs: number, untilMs: number) => boolean;
 }
 
 export interface Changeable {

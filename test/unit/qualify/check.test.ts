@@ -426,7 +426,8 @@ describe('a later repair hides nothing', () => {
     for (const [at, messages] of [10, 8, 10, 8, 8, 8, 8, 8, 10].entries()) {
       now.mockReturnValue((11 + at) * SECOND);
       const copy = { first: 1, last: 10, messages, config: {} };
-      watch.observe({ copiesOf: () => new Map([['n1', copy]]), answering: [] } as never);
+      const copiesOf = (): unknown => new Map([['n1', copy]]);
+      watch.observe({ copiesOf, leaderOf: () => 'n1', answering: [] } as never);
     }
     expect(textsOf(check(published, end, { watched: watch }))).toEqual([
       'n1 lacked 2 messages for 4 s',

@@ -44,3 +44,22 @@ it('a kill without a restart is over once every server runs again', () => {
   disturbances.releaseAll(3 * SECOND);
   expect(disturbances.calms.map(({ fromMs }) => fromMs / SECOND)).toEqual([0, 1, 3]);
 });
+
+it('a step-down counts from its first request on, and shortens no calm', () => {
+  const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 60 * SECOND });
+  disturbances.attempt({ fromMs: 10 * SECOND, untilMs: 20 * SECOND });
+  expect([5, 11].map((at) => disturbances.isStruck(at * SECOND, at * SECOND))).toEqual([
+    false,
+    true,
+  ]);
+  expect(disturbances.calms).toEqual([{ fromMs: 0, untilMs: 60 * SECOND }]);
+});
+
+it.each([
+  [5, false],
+  [35, true],
+  [50, false],
+])('an election at %i s explains what is read from 30 s to 40 s: %s', (second, explains) => {
+  const elections = [second * SECOND];
+  expect(new Disturbances().followsElection(elections, 30 * SECOND, 40 * SECOND)).toBe(explains);
+});

@@ -140,7 +140,6 @@ it('a copy answers for a refused message, unless its origin gave it out too', ()
   const places = new Places({
     acknowledged: ledger.acknowledged,
     mayForget: () => false,
-    mayCopyAgain: () => false,
   });
   expect(copiedRefusals([{ ledger, places }], () => null)).toEqual([]);
   expect(copiedRefusals([{ ledger, places }], () => 7)).toMatchObject([{ amount: 1 }]);

@@ -15,7 +15,7 @@ interface Given {
 }
 
 function placesAfter(reads: Reads, given: Given = {}): Places {
-  const { hasSources = false, crashMs = -1, faultMs = -1 } = given;
+  const { hasSources = false, crashMs = -1 } = given;
   const ledger = new Ledger(0);
   const messages = new Map(
     ['stored', 'open', 'other'].map((name) => [name, ledger.add('a', 16, 0)]),
@@ -23,7 +23,6 @@ function placesAfter(reads: Reads, given: Given = {}): Places {
   const places = new Places({
     acknowledged: hasSources ? null : ledger.acknowledged,
     mayForget: (fromMs, untilMs) => fromMs <= crashMs && crashMs <= untilMs,
-    mayCopyAgain: (fromMs, untilMs) => fromMs <= faultMs && faultMs <= untilMs,
   });
   for (const [at, [seq, name]] of reads.entries())
     places.note(seq, messages.get(name) ?? name, 10 * (at + 1));
@@ -32,8 +31,9 @@ function placesAfter(reads: Reads, given: Given = {}): Places {
 }
 
 function symptomsOf(reads: Reads, given: Given = {}): string[] {
+  const { faultMs = -1 } = given;
   return placesAfter(reads, given)
-    .conflicts()
+    .conflicts((fromMs, untilMs) => fromMs <= faultMs && faultMs <= untilMs)
     .map(({ symptom }) => symptom);
 }
 
@@ -136,4 +136,9 @@ it.each([
   ['changed', 1, false],
 ] as const)('one duplicate explains %s reads, %i of them: %s', (symptom, amount, expected) => {
   expect(isExplained({ symptom, amount }, [{ symptom: 'duplicated', amount: 1 }])).toBe(expected);
+});
+
+it('other headers explain no contradiction', () => {
+  const headers = { symptom: 'changed', amount: 60, parts: ['headers'] } as const;
+  expect(isExplained({ symptom: 'changed', amount: 1 }, [headers])).toBe(false);
 });

@@ -31,6 +31,7 @@ it.each<[number[], Given, string[]]>([
   [[1, 2, 2], { numbers: [1, 2, 2] }, ['redelivered 1']],
   [[1, 2, 3, 1], { numbers: [1, 2, 3, 1] }, ['redelivered 3']],
   [[1, 2, 3, 1], { numbers: [1, 2, 3, 1], atMs: 110_000 }, []],
+  [[1, 5], { numbers: [1, 1], atMs: 110_000 }, ['skipped 2']],
   [[1, 2], { start: 3 }, []],
   [[3], { atMs: 107_000 }, ['skipped 2']],
 ])('it delivers %j, with %j', (seqs, given, found) => {
