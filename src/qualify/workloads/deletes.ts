@@ -56,7 +56,7 @@ class Deletes implements Client {
   readonly #unfound = new Set<number>();
   /** What the first reading has shown; null: there was none. */
   #read: Seen['held'] | null = null;
-  /** The steps after the faults. */
+  /** The steps that have succeeded after the faults. Each takes the next subject. */
   #rounds = 0;
   /** A purge beyond this sequence would hide how the delete of an old message went. */
   #oldestDeleted = Infinity;
@@ -180,9 +180,8 @@ class Deletes implements Client {
       await this.#deleteOld(kept());
     }
     const subjects = [...new Set(known.map(subjectOf))];
-    const next = subjects[this.#rounds++ % subjects.length]!;
-    if (!allows('deny_purge')) return null;
-    for (const subject of [next, null]) {
+    const next = subjects[this.#rounds % subjects.length]!;
+    for (const subject of allows('deny_purge') ? [next, null] : []) {
       const own = kept().filter(
         (each) =>
           each.seq! <= this.#oldestDeleted && (subject === null || subjectOf(each) === subject),
@@ -191,6 +190,7 @@ class Deletes implements Client {
       const below = this.#read === null ? undefined : own[PURGED_AT_END];
       await this.#purge((below ?? known[0]!).seq!, subject);
     }
+    this.#rounds++;
     return null;
   }
 
