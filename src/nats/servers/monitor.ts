@@ -107,6 +107,10 @@ export function seenOf(stream: Json): SeenStream {
   const cluster = objectOf(stream['cluster']);
   const group = stream['stream_raft_group'] ?? cluster['raft_group'];
   const consumers = listOf(stream['direct_consumer_detail']);
+  // A server that has not started its Raft node yet names itself. Upstream: jetstream_cluster.go, clusterInfo.
+  const lacksGroup =
+    numberOf(objectOf(stream['config'])['num_replicas']) > 1 &&
+    listOf(cluster['replicas']).length === 0;
   return {
     state: {
       first: numberOf(state['first_seq']),
@@ -114,7 +118,7 @@ export function seenOf(stream: Json): SeenStream {
       messages: numberOf(state['messages']),
       deleted: numberOf(state['num_deleted']),
     },
-    leader: textOf(cluster['leader']) || null,
+    leader: lacksGroup ? null : textOf(cluster['leader']) || null,
     group: textOf(group) || null,
     // A consumer that was recreated under the same name counts as a new one.
     hiddenConsumers: consumers.map((each) => `${String(each['name'])} ${String(each['created'])}`),

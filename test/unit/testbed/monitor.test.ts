@@ -33,3 +33,23 @@ it('counts an erased server only for the streams that it held', async () => {
   monitor.erased('n1', 'file');
   expect([monitor.erasedAtOnce('B', 'file'), monitor.erasedAtOnce('B', 'memory')]).toEqual([2, 0]);
 });
+
+it.each([
+  [3, [], null],
+  [3, [{ name: 'n2' }], 'n1'],
+  [1, [], 'n1'],
+])(
+  'a copy of %i replicas lists the peers %j, and names its server: %s',
+  async (count, replicas, leader) => {
+    const stream = {
+      name: 'S',
+      config: { num_replicas: count },
+      cluster: { leader: 'n1', replicas },
+    };
+    const page = { account_details: [{ stream_detail: [stream] }] };
+    const own = Object.assign(serverWith('n1', {}), { monitor: () => Promise.resolve(page) });
+    const monitor = new ClusterMonitor([own, serverWith('n2', {})]);
+    await monitor.refresh();
+    expect(monitor.leaderOf('S')).toBe(leader);
+  },
+);
