@@ -356,12 +356,14 @@ export class TestedStream {
 
   /** Errors: usage, with the server's reason; timeout; interrupted. */
   async create(signal: AbortSignal): Promise<void> {
-    try {
-      await placed(() => this.#admin.createStream(forServer(this.config)), signal);
-      for (const consumer of this.consumers) await consumer.create();
-    } catch (error) {
-      throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error);
-    }
+    const refusalOf = (owner: string) => (error: unknown) => {
+      throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error, owner);
+    };
+    await placed(() => this.#admin.createStream(forServer(this.config)), signal).catch(
+      refusalOf(this.name),
+    );
+    for (const consumer of this.consumers)
+      await consumer.create().catch(refusalOf(`the consumer ${consumer.name} of ${this.name}`));
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
     this.#confirm(this.config, objectOf(config));
     for (const { name, sent, answer } of this.consumers)
@@ -422,9 +424,9 @@ export class TestedStream {
     throw new LockstepError('usage', `${text} of ${plain(owner)}; ${remedy}`);
   }
 
-  #refusal(error: unknown): LockstepError {
+  #refusal(error: unknown, owner = this.name): LockstepError {
     const reason = toErrorData(error).message.replace(/^\S+ /, '');
-    const text = `nats-server ${this.#version} refuses ${plain(this.name)}: ${reason}`;
+    const text = `nats-server ${this.#version} refuses ${plain(owner)}: ${reason}`;
     return new LockstepError('usage', text);
   }
 

@@ -15,7 +15,7 @@ const DURATION_NS_MIN = 100e6;
 /** Null: nothing in the stream's configuration is a known mistake. */
 export function adviceOn(config: Json): string | null {
   const advice = Object.entries(config).flatMap(([key, value]) => adviceOnKey(key, value) ?? []);
-  return advice[0] ?? null;
+  return advice.length === 0 ? null : advice.join(', and ');
 }
 
 /** @param value  what stands in place of a number of nanoseconds */

@@ -70,8 +70,8 @@ export function readConsumer(
 ): ListedConsumer {
   if (typeof text === 'string') return text;
   const read = text.info === undefined ? {} : readInfo(`${where}.info`, text.info, readFile);
-  const written = { ...text.config, ...readPolicies(`${where}.config`, text.config ?? {}) };
-  const config = withoutKeys({ ...read, ...written }, (_, value) => value === null);
+  checkPolicies(`${where}.config`, text.config ?? {});
+  const config = withoutKeys({ ...read, ...text.config }, (_, value) => value === null);
   // No server would refuse these, since they are replaced.
   for (const key of ['ack_wait', 'backoff', 'inactive_threshold']) {
     const wrong = [config[key] ?? []].flat().find((each) => typeof each !== 'number');
@@ -158,15 +158,12 @@ function planOf(consumer: ListedConsumer, name: string, stream: Json): ConsumerP
 }
 
 /** Only for written values: a saved description may come from a server that knows more of them. */
-function readPolicies(where: string, config: Json): Json {
-  const given = Object.entries(POLICIES).filter(([key]) => (config[key] ?? null) !== null);
-  return Object.fromEntries(
-    given.map(([key, values]) => {
-      const value = textOf(config[key]).toLowerCase();
-      if (values.includes(value)) return [key, value];
-      throw usageError(`${where}.${key}`, config[key], `one of ${values.join(', ')}`);
-    }),
-  );
+function checkPolicies(where: string, config: Json): void {
+  for (const [key, values] of Object.entries(POLICIES)) {
+    const value = config[key] ?? null;
+    if (value !== null && !values.includes(textOf(value)))
+      throw usageError(`${where}.${key}`, value, `one of ${values.join(', ')}`);
+  }
 }
 
 function readInfo(where: string, path: string, readFile: ReadFile): Json {

@@ -91,13 +91,6 @@ describe('a scenario with streams', () => {
     expect(JSON.stringify(config)).not.toMatch(/_nats/);
   });
 
-  it("a consumer's policy may have any letter case", () => {
-    const consumers = [{ config: { name: 'a', ack_policy: 'Explicit', deliver_policy: 'NEW' } }];
-    expect(planOf({ streams: [{ ...ONE[0], consumers }] }).streams[0]!.consumers).toMatchObject([
-      { config: { deliver_policy: 'new' }, untested: ['deliver_policy'] },
-    ]);
-  });
-
   it.each<[object, object[], string]>([
     [{}, [], 'messageIds deletes lifecycle'],
     [
@@ -180,6 +173,10 @@ describe('a scenario with streams', () => {
       {
         streams: [{ ...ONE[0], consumers: [{ config: { name: 'a', deliver_policy: 'latest' } }] }],
       },
+    ],
+    [
+      'streams[0].consumers[0].config.ack_policy',
+      { streams: [{ ...ONE[0], consumers: [{ config: { name: 'a', ack_policy: 'Explicit' } }] }] },
     ],
     [
       'streams[0].consumers[0].config.ack_wait',

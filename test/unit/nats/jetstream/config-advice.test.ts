@@ -10,6 +10,10 @@ describe('the advice on a refused configuration', () => {
       'for duplicate_window write nanoseconds, such as 1000000000 for 1s',
     ],
     [{ retention: 'work_queue' }, 'for retention write one of limits, interest, workqueue'],
+    [
+      { discard: 'New', storage: 'File' },
+      'for discard write one of old, new, and for storage write one of file, memory',
+    ],
     [{ replicas: 3 }, 'did you mean num_replicas?'],
     [{ maxAge: 1e9 }, 'did you mean max_age?'],
     [{ max_age: 0, duplicate_window: 1e8, storage: 'memory', mirror: null }, null],
