@@ -56,7 +56,7 @@ const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
-  [DEPOSING, ' (no freeze or partition cut a leader off until another was elected)'],
+  [DEPOSING, ' (no leader that was cut off came back after another was elected)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],

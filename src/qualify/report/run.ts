@@ -140,7 +140,9 @@ function messageLines(streams: readonly StreamResult[]): string[] {
   const full = sumOf(published, ({ refusedAsFull }) => refusedAsFull);
   return [
     `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged` +
-      (unacknowledged === 0 ? '' : `; ${grouped(unacknowledged)} more were refused or unanswered`) +
+      (unacknowledged === 0
+        ? ''
+        : `; ${grouped(unacknowledged)} more ${unacknowledged === 1 ? 'was' : 'were'} refused or unanswered`) +
       (full === 0 ? '' : `, ${grouped(full)} of them refused as full`),
     `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
       (removed === 0

@@ -27,7 +27,7 @@ const OLD_MS = 5_000;
 export const NOTHING_TO_REMOVE = 'it has no message to remove';
 
 export const deletes: Workload = {
-  topic: 'removals by clients',
+  topic: 'deletes or purges',
   needs: {},
   unfit: (config) =>
     config['deny_delete'] === true && config['deny_purge'] === true

@@ -79,7 +79,7 @@ it.each([
   const [plan, [fault]] = runOf([A], [[{ partition: 'isolate:leader' }, 'A']]);
   const summary = { faults: [{ ...fault!, deposed }], streams: [], blocks: {} };
   const texts = untestedTexts(untestedOf(plan, summary, new Map()));
-  expect(texts.some((text) => text.startsWith('two leaders at once (no freeze'))).toBe(names);
+  expect(texts.some((text) => text.startsWith('two leaders at once (no leader'))).toBe(names);
 });
 
 it('an update that changed nothing is named, also beside one that did', () => {
@@ -134,8 +134,8 @@ describe('not tested', () => {
     ];
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
       'faults other than kill, killAll and freeze',
-      'message ids, removals by clients and changes of consumers',
-      'two leaders at once of A (no freeze or partition cut a leader off until another was elected)',
+      'message ids, deletes or purges and changes of consumers',
+      'two leaders at once of A (no leader that was cut off came back after another was elected)',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
