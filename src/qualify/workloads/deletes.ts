@@ -20,7 +20,7 @@ const LATEST = 20;
 const PURGE_SEQ_MIN = 2;
 /** A purge after the faults removes only this many messages, because the rest is evidence. */
 const PURGED_AT_END = 2;
-/** A message that is sent this long before the end of the faults has met some of them. */
+/** A message counts as old if it was sent this long before the end of the faults. */
 const OLD_MS = 5_000;
 
 /** The failure of a step that has asked no server. */

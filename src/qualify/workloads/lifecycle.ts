@@ -2,7 +2,8 @@
  * Creates, updates and deletes consumers of the stream, and empty streams beside it. It also
  * updates the consumers that are being read. What the
  * servers confirm holds on every replica. A request that failed may have happened or not, even
- * later, but alike on every replica. So during the faults its stream or consumer is then left alone.
+ * later, but alike on every replica. So its stream or consumer is left alone from then on, apart
+ * from the two oldest ones after the faults.
  */
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
