@@ -129,15 +129,16 @@ export class Disturbances {
   readonly isUpset = (fromMs: number, untilMs: number): boolean =>
     this.#meetsUpset(fromMs - UNSETTLED_MS.after, untilMs + UNSETTLED_MS.before);
 
-  /** Whether a server can have started or caught up between these times. Both follow a fault that was seen. */
-  mayHaveRecovered(fromMs: number, untilMs: number): boolean {
-    return this.#meetsUpset(fromMs - UNSETTLED_MS.after, untilMs + SEEN_WITHIN_MS);
-  }
-
-  /** The same for an election that was seen at one of these times, with or without a fault. */
-  followsElection(electionsMs: readonly number[], fromMs: number, untilMs: number): boolean {
-    return electionsMs.some(
-      (atMs) => atMs >= fromMs - UNSETTLED_MS.after && atMs <= untilMs + SEEN_WITHIN_MS,
+  /**
+   * Whether a server can have started or caught up between these times. Both follow a fault that was seen.
+   *
+   * @param electionsMs  these count like faults
+   */
+  mayHaveRecovered(fromMs: number, untilMs: number, electionsMs: readonly number[] = []): boolean {
+    const [firstMs, lastMs] = [fromMs - UNSETTLED_MS.after, untilMs + SEEN_WITHIN_MS];
+    return (
+      this.#meetsUpset(firstMs, lastMs) ||
+      electionsMs.some((atMs) => atMs >= firstMs && atMs <= lastMs)
     );
   }
 

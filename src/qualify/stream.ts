@@ -146,12 +146,10 @@ export class TestedStream {
     this.refetchRule = () => {
       const { disturbances } = shared;
       const { mayCopyAgain, watch } = this;
-      const mayHaveLed = (fromMs: number, untilMs: number): boolean =>
-        disturbances.mayHaveRecovered(fromMs, untilMs) ||
-        disturbances.followsElection(watch.electionsMs, fromMs, untilMs);
       return (fromMs, untilMs) =>
         hasSources(config) &&
-        (mayForget(fromMs, untilMs) || (mayCopyAgain && mayHaveLed(fromMs, untilMs)));
+        (mayForget(fromMs, untilMs) ||
+          (mayCopyAgain && disturbances.mayHaveRecovered(fromMs, untilMs, watch.electionsMs)));
     };
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
@@ -356,14 +354,14 @@ export class TestedStream {
 
   /** Errors: usage, with the server's reason; timeout; interrupted. */
   async create(signal: AbortSignal): Promise<void> {
-    const refusalOf = (owner: string) => (error: unknown) => {
+    const refuse = (owner: string) => (error: unknown) => {
       throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error, owner);
     };
     await placed(() => this.#admin.createStream(forServer(this.config)), signal).catch(
-      refusalOf(this.name),
+      refuse(this.name),
     );
     for (const consumer of this.consumers)
-      await consumer.create().catch(refusalOf(`the consumer ${consumer.name} of ${this.name}`));
+      await consumer.create().catch(refuse(`the consumer ${consumer.name} of ${this.name}`));
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
     this.#confirm(this.config, objectOf(config));
     for (const { name, sent, answer } of this.consumers)

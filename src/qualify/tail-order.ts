@@ -39,9 +39,10 @@ export class TailOrder {
     const before = this.#latest;
     const isFirst = before.deliverySeq === 0;
     this.#latest = after;
-    if (after.deliverySeq <= before.deliverySeq) this.#reuses.push([before, after]);
-    if (after.deliverySeq <= before.deliverySeq && after.seq > before.seq + 1)
-      this.#jumps.push([before, after]);
+    if (after.deliverySeq <= before.deliverySeq) {
+      this.#reuses.push([before, after]);
+      if (after.seq > before.seq + 1) this.#jumps.push([before, after]);
+    }
     if (after.deliverySeq !== before.deliverySeq + 1) return;
     // On a replica that is behind, a consumer may begin before its start.
     if (isFirst && after.seq <= before.seq) return;

@@ -54,7 +54,7 @@ class Deletes implements Client {
   readonly #removals: Removal[] = [];
   /** The sequences that a delete did not find, while no fault could give it to a wrong leader. */
   readonly #unfound = new Set<number>();
-  /** What the first reading has shown; null: there was none. */
+  /** The messages that the stream held at its first reading. Null until then. */
   #read: Seen['held'] | null = null;
   /** The steps that have succeeded after the faults. Each takes the next subject. */
   #rounds = 0;

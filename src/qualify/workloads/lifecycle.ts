@@ -50,7 +50,7 @@ class Lifecycle implements Client {
   readonly #replicas: number;
   /** The consumers that it updates during the faults. */
   #changed: readonly Changeable[] | undefined;
-  /** Those in which the latest audit has found nothing wrong; null: there was none. */
+  /** The assets that passed the latest audit. Null until the first one. */
   #sound: readonly Asset[] | null = null;
   /** The oldest of each kind, until they are deleted after the faults. */
   #oldest: Asset[] | undefined;

@@ -61,5 +61,5 @@ it.each([
   [50, false],
 ])('an election at %i s explains what is read from 30 s to 40 s: %s', (second, explains) => {
   const elections = [second * SECOND];
-  expect(new Disturbances().followsElection(elections, 30 * SECOND, 40 * SECOND)).toBe(explains);
+  expect(new Disturbances().mayHaveRecovered(30 * SECOND, 40 * SECOND, elections)).toBe(explains);
 });
