@@ -2,6 +2,7 @@
 import { isAtLeast } from '../nats/version.js';
 import { FULL_REFUSAL } from './config.js';
 import type { Finding } from './findings.js';
+import { PUSHED_OUT } from './workloads/rules.js';
 
 type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer' | 'parts' | 'workloads' | 'text'>;
 
@@ -53,6 +54,10 @@ const KNOWN: readonly KnownBug[] = [
       finding.symptom === 'skipped' &&
       finding.parts?.includes('redeliveries') === true &&
       purges(finding),
+  },
+  {
+    title: 'A crash brings back a message of a purged subject',
+    isLike: ({ symptom, parts = [] }) => symptom === 'revived' && parts.includes(PUSHED_OUT),
   },
   {
     title: 'An erased message makes a stream forget its message ids',

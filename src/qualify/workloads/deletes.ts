@@ -60,9 +60,14 @@ class Deletes implements Client {
   #rounds = 0;
   /** A purge beyond this sequence would hide how the delete of an old message went. */
   #oldestDeleted = Infinity;
+  #hasDeletedOld = false;
 
   constructor(context: Context) {
     this.#context = context;
+  }
+
+  get untested(): string[] {
+    return this.#allows('deny_delete') && !this.#hasDeletedOld ? ['deletes of old messages'] : [];
   }
 
   releasedMs(seq: number, message: Published | null): number {
@@ -84,7 +89,8 @@ class Deletes implements Client {
     // A copy that is behind may not have come to the request yet.
     const copies = seen.copies.filter(({ upTo }) => upTo === Infinity);
     const revived = revivedIn(
-      { ...seen, copies },
+      this.#context,
+      copies,
       'a confirmed delete or purge',
       (seq, message) => this.goneMs(seq, message) < Infinity,
     );
@@ -133,24 +139,28 @@ class Deletes implements Client {
     );
   }
 
+  #allows(denial: 'deny_delete' | 'deny_purge'): boolean {
+    return this.#context.configs().every((config) => config[denial] !== true);
+  }
+
   #covers({ first, last, subject }: Removal, seq: number, message: Published | null): boolean {
     if (seq < first || seq > last) return false;
     return subject === null || message === null || this.#context.subjectOf(message) === subject;
   }
 
   async #step(): Promise<string | null> {
-    const { ledger, prng, configs, disturbances, mark } = this.#context;
+    const { ledger, prng, disturbances, mark } = this.#context;
     if (!disturbances.areOn) await mark();
     // The messages of other workloads go only with a purge of all subjects.
     const known = ledger.messages.filter(
       ({ seq, headerBytes }) => (seq ?? 0) >= PURGE_SEQ_MIN && headerBytes === undefined,
     );
     if (known.length === 0) return NOTHING_TO_REMOVE;
-    const allows = (key: string): boolean => configs().every((config) => config[key] !== true);
-    const purges = !allows('deny_delete') || (allows('deny_purge') && prng.chance('purge', 1, 4));
+    const purges =
+      !this.#allows('deny_delete') || (this.#allows('deny_purge') && prng.chance('purge', 1, 4));
     const target = prng.pick('message', prng.chance('old', 1, 4) ? known : known.slice(-LATEST));
     try {
-      if (!disturbances.areOn) return await this.#removeEach(known, allows);
+      if (!disturbances.areOn) return await this.#removeEach(known);
       if (!purges) await this.#delete(target, prng.chance('erase', 1, 3));
       else if (prng.chance('subject', 2, 3))
         await this.#purge(target.seq!, this.#context.subjectOf(target));
@@ -162,12 +172,9 @@ class Deletes implements Client {
   }
 
   /** After the faults, every kind of request that the stream allows has to succeed. */
-  async #removeEach(
-    known: readonly Published[],
-    allows: (key: string) => boolean,
-  ): Promise<string | null> {
+  async #removeEach(known: readonly Published[]): Promise<string | null> {
     const { publisher, subjectOf } = this.#context;
-    for (const erases of allows('deny_delete') ? [false, true] : []) {
+    for (const erases of this.#allows('deny_delete') ? [false, true] : []) {
       // With a limit, only the newest message is sure to be there.
       const newest = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
       if (newest.seq === null) return publisher.lastError;
@@ -175,13 +182,13 @@ class Deletes implements Client {
     }
     const kept = (): Published[] =>
       known.filter((each) => this.releasedMs(each.seq!, each) === Infinity);
-    if (allows('deny_delete')) {
+    if (this.#allows('deny_delete')) {
       await this.#delete(kept().at(-2) ?? known[0]!, false);
       await this.#deleteOld(kept());
     }
     const subjects = [...new Set(known.map(subjectOf))];
     const next = subjects[this.#rounds % subjects.length]!;
-    for (const subject of allows('deny_purge') ? [next, null] : []) {
+    for (const subject of this.#allows('deny_purge') ? [next, null] : []) {
       const own = kept().filter(
         (each) =>
           each.seq! <= this.#oldestDeleted && (subject === null || subjectOf(each) === subject),
@@ -202,7 +209,7 @@ class Deletes implements Client {
     );
     if (old === undefined) return;
     this.#oldestDeleted = Math.min(this.#oldestDeleted, old.seq!);
-    await this.#delete(old, this.#rounds % 2 === 1);
+    if (await this.#delete(old, this.#rounds % 2 === 1)) this.#hasDeletedOld = true;
   }
 
   async #delete(message: Published, erases: boolean): Promise<boolean> {

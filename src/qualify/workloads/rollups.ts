@@ -11,6 +11,7 @@ import { proven, type Obstacle } from '../symptoms.js';
 import { hasLimits, ownSubject, revivedIn, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
+const OLD_SUBJECTS = ['rollup', 'rollupb'];
 const PLAIN_MESSAGES = 2;
 /** Every second subject gets a single one. */
 const ROLLUPS_PER_SUBJECT = 1.5;
@@ -36,9 +37,15 @@ class Rollups implements Client {
    * A later rollup would hide what a failed one has removed, so they take turns.
    */
   #old: string[] | null = null;
+  /** Whether a reading has followed the rollup of one, before a limit or a purge can have taken it too. */
+  #hasRemovedOld = false;
 
   constructor(context: Context) {
     this.#context = context;
+  }
+
+  get untested(): string[] {
+    return this.#hasRemovedOld ? [] : ['rollups of old messages'];
   }
 
   releasedMs(seq: number, message: Published | null): number {
@@ -61,13 +68,16 @@ class Rollups implements Client {
   }
 
   audit(seen: Seen): Obstacle[] {
+    const first = this.#context.ledger.messages.find(({ seq }) => seq !== null);
+    if (this.#old !== null && this.#old.length < OLD_SUBJECTS.length)
+      this.#hasRemovedOld ||= seen.expiredMs(first!.seq!) > Date.now();
     const lastOn = (subject: string): number =>
       maxOf([0, ...(this.#rollups.get(subject) ?? []).map((rollup) => seen.seqOf(rollup) ?? 0)]);
     const last = maxOf([...this.#rollups.keys()].map(lastOn));
     // A copy that is behind has not come to the rollup yet.
     const copies = seen.copies.filter(({ upTo }) => upTo >= last);
     return [
-      ...revivedIn({ ...seen, copies }, 'a rollup', (seq, { subject }) => seq < lastOn(subject)),
+      ...revivedIn(this.#context, copies, 'a rollup', (seq, { subject }) => seq < lastOn(subject)),
       ...seen.copies.flatMap((copy) =>
         proven('lost', 'rollups', this.#halfRemoved(copy, seen, lastOn), ({ subject }, amount) => {
           const what = `${counted(amount, 'message')} for a rollup that it has not stored`;
@@ -115,7 +125,7 @@ class Rollups implements Client {
   /** Returns their subjects; null: one was not acknowledged. */
   async #sendOld(): Promise<string[] | null> {
     const { publisher, configs } = this.#context;
-    const subjects = ['rollup', 'rollupb'].map((name) => ownSubject(configs()[0]!, name)!);
+    const subjects = OLD_SUBJECTS.map((name) => ownSubject(configs()[0]!, name)!);
     for (const subject of subjects)
       if ((await publisher.send(subject, {})).failure !== null) return null;
     return subjects;

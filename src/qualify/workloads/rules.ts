@@ -1,10 +1,22 @@
 /** What several workloads need from a stream, and ask of a reading. */
+import { getOrInsert, minOf } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
-import { factsOfConfig, filled, isQueue, patternsOf, type StreamConfig } from '../config.js';
+import {
+  factsOfConfig,
+  filled,
+  isQueue,
+  limitOf,
+  patternsOf,
+  type StreamConfig,
+} from '../config.js';
 import type { Published } from '../ledger.js';
 import { removesMessages } from '../limits.js';
+import type { Copy } from '../losses.js';
 import { proven, type Obstacle } from '../symptoms.js';
-import type { Seen } from './workload.js';
+import type { Context, Seen } from './workload.js';
+
+/** A part of *revived*: `max_msgs_per_subject` had removed each of these messages too. */
+export const PUSHED_OUT = 'pushed out';
 
 /** Whether one of these has a limit that removes messages. */
 export function hasLimits(configs: readonly StreamConfig[]): boolean {
@@ -40,18 +52,36 @@ export function asCopied(isCopied: boolean): string | null {
 
 /** The messages that a copy holds, although the servers have confirmed their removal. */
 export function revivedIn(
-  { copies }: Seen,
+  context: Context,
+  copies: readonly Copy[],
   what: string,
   isRemoved: (seq: number, message: Published) => boolean,
 ): Obstacle[] {
-  return copies.flatMap(({ server, held }) =>
-    proven(
-      'revived',
-      'removals',
-      [...held].filter(([seq, message]) => message !== null && isRemoved(seq, message)),
-      ([seq], amount) =>
-        `${server} holds ${counted(amount, 'message')} that ${what} has removed, from ${grouped(seq)}`,
-    ),
+  return copies.flatMap(({ server, held }) => {
+    const revived = [...held].flatMap(([seq, message]) =>
+      message !== null && isRemoved(seq, message) ? { seq, message } : [],
+    );
+    const found = proven('revived', 'removals', revived, ({ seq }, amount) => {
+      return `${server} holds ${counted(amount, 'message')} that ${what} has removed, from ${grouped(seq)}`;
+    });
+    return found.map((each) =>
+      arePushedOut(context, revived) ? { ...each, parts: [...each.parts, PUSHED_OUT] } : each,
+    );
+  });
+}
+
+/** Whether the subject of each one has got as many later messages as the stream keeps. */
+function arePushedOut(
+  { configs, ledger, subjectOf }: Context,
+  stored: readonly { readonly seq: number; readonly message: Published }[],
+): boolean {
+  const kept = minOf(configs().map((config) => limitOf(config, 'max_msgs_per_subject')));
+  const seqsOn = new Map<string | null, number[]>();
+  for (const each of ledger.messages)
+    if (each.seq !== null) getOrInsert(seqsOn, subjectOf(each), () => []).push(each.seq);
+  for (const seqs of seqsOn.values()) seqs.sort((one, other) => other - one);
+  return stored.every(
+    ({ seq, message }) => seq < (seqsOn.get(subjectOf(message))?.[kept - 1] ?? 0),
   );
 }
 

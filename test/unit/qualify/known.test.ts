@@ -50,6 +50,8 @@ it.each<[Symptom, string, string[], boolean]>([
   ['skipped', 'first deliveries', ['deletes'], false],
   ['duplicated', 'message ids', ['messageIds', 'deletes'], true],
   ['duplicated', 'message ids', ['messageIds'], false],
+  ['revived', 'pushed out', ['rollups'], true],
+  ['revived', 'removals', ['rollups'], false],
 ])('%s %s with the workloads %j are a bug of the manual: %s', (symptom, part, workloads, is) => {
   const finding = { symptom, traits: 'stream', consumer: null, parts: [part], workloads, text: '' };
   const title = knownBugOf(finding, '2.15.3');

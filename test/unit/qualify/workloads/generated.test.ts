@@ -38,6 +38,7 @@ async function run(
   clients: Clients,
   bug: string | null,
   seed: number,
+  onEnd?: (stream: TestedStream) => void,
 ): Promise<[string[], boolean]> {
   let [nowMs, lookedMs] = [1e12, 0];
   vi.spyOn(Date, 'now').mockImplementation(() => ++nowMs);
@@ -110,6 +111,7 @@ async function run(
   for (const { load } of stream.workloads.values()) failures.push((await load?.step()) ?? null);
   symptoms.push(...(await read()));
   if (failures.some((text) => text?.includes(REFUSAL))) symptoms.push('unavailable');
+  onEnd?.(stream);
   return [symptoms, model.isDamaged];
 }
 
@@ -350,6 +352,19 @@ it('a server that has just restarted may know ids from before its window', async
 
 it('an id that is "in process" may be stored', async () => {
   expect(await run({ workloads: ['messageIds'] }, 'has two leaders', 1)).toEqual([[], true]);
+});
+
+it.each<[Json, 'deletes' | 'rollups', string[]]>([
+  [{}, 'deletes', []],
+  [{}, 'rollups', []],
+  [{ deny_delete: true }, 'deletes', []],
+  [{ max_msgs: 5 }, 'deletes', ['deletes of old messages']],
+  [{ max_msgs: 5 }, 'rollups', ['rollups of old messages']],
+])('with %j, %s does not test %j', async (config, name, topics) => {
+  expect.assertions(1);
+  await run({ config, workloads: [name], pauseMs: 1_000 }, null, 1, ({ workloads }) => {
+    expect(workloads.get(name)!.untested).toEqual(topics);
+  });
 });
 
 it('each workload has a bug to find', () => {
