@@ -63,7 +63,7 @@ const REMARKS = new Map([
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
-  [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
+  [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);
 /** Checks that the course of a run can prevent. */
 export const SKIPPABLE = {
@@ -84,8 +84,8 @@ const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> 
   schedules: (config) => config['allow_msg_schedules'] === true,
   'republished messages': (config) => config['republish'] !== undefined,
 };
-/** The last text of every pass. That section has what no run tests. */
-const ALL_ELSE = "all in lockstep's docs/streams.md#what-is-not-tested";
+/** The last text of every pass. */
+const ALL_ELSE = "what no run tests (lockstep's docs/streams.md#what-is-not-tested)";
 
 /** By stream: the topics that were not tested. */
 export type Untested = ReadonlyMap<string, readonly string[]>;
@@ -218,9 +218,13 @@ export function untestedTexts(untested: Untested): string[] {
   const ofSome: string[] = [];
   for (const { topics, streams } of groups.filter((each) => each.streams !== leftOut)) {
     const remark = REMARKS.get(topics[0]!) ?? '';
+    // Their step-downs have a text of their own.
+    const areAlone = streams.every((stream) => untested.get(stream)!.includes(SINGLE_REPLICA));
+    const named = topics.filter((topic) => topic !== 'stepDown' || !areAlone);
+    if (named.length === 0) continue;
     if (streams.length + leftOut.length === untested.size)
-      ofAll.push(`${faultsHad(topics) ?? topicsText(topics)}${remark}`);
-    else ofSome.push(`${topicsText(topics)} of ${namesText(streams)}${remark}`);
+      ofAll.push(`${faultsHad(topics) ?? topicsText(named)}${remark}`);
+    else ofSome.push(`${topicsText(named)} of ${namesText(streams)}${remark}`);
   }
   const absent = leftOut.length === 0 ? [] : [`${leftOut.join(', ')} (${LEFT_OUT})`];
   return [...absent, ...ofAll, ...ofSome, ALL_ELSE];

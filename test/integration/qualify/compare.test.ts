@@ -366,7 +366,7 @@ describe('the upgrade and the rollback', () => {
     const about = { old: '1', new: '2', config: null, runs: 1, maxRuns: 1, seed: 1, elapsedMs: 0 };
     expect(comparisonOf(rows, about).notTested).toEqual([
       'the checks after the stall of A in a: upgrade',
-      "all in lockstep's docs/streams.md#what-is-not-tested",
+      "what no run tests (lockstep's docs/streams.md#what-is-not-tested)",
     ]);
   });
 
@@ -456,13 +456,12 @@ it('runs that were apart in time do not make a row pass, however many there are'
 
 it('a pass names its seeds, and ends with what was not tested', async () => {
   const comparison = await simulate({ old: healthy, next: healthy });
-  const texts = ['consumers', "all in lockstep's docs/streams.md#what-is-not-tested"];
+  const texts = ['consumers', "what no run tests (lockstep's docs/streams.md#what-is-not-tested)"];
   const line = `not tested: ${texts.join('; ')}`;
   expect(runsOf(comparison)).toEqual([6]);
   expect(comparison.notTested).toEqual(texts);
-  expect(renderComparison(comparison, null, false)).toMatch(
-    new RegExp(`seeds: 1 to 3\n${line}\n$`),
-  );
+  const lines = renderComparison(comparison, null, false).split('\n');
+  expect(lines.slice(-3)).toEqual(['seeds: 1 to 3', line, '']);
   expect(comparisonJunit(comparison)).toContain(line);
   expect(comparisonPage(comparison).index.notes).toEqual([line]);
 });

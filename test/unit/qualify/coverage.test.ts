@@ -139,7 +139,14 @@ describe('not tested', () => {
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
-      "all in lockstep's docs/streams.md#what-is-not-tested",
+      "what no run tests (lockstep's docs/streams.md#what-is-not-tested)",
+    ]);
+  });
+
+  it('name the step-downs of one replica once', () => {
+    const texts = untestedTexts(untested([A, B], [[{ stepDown: 'leader' }, 'A']]));
+    expect(texts.filter((text) => /step.*B/i.test(text))).toEqual([
+      'step-downs of B (one replica)',
     ]);
   });
 

@@ -1029,7 +1029,7 @@ describe('the result', () => {
     const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), () => proved(''));
     expect(last!.split('; ')).toEqual([
       'not tested: any fault but killBeforeAck',
-      "all in lockstep's docs/service.md#what-the-search-cannot-see",
+      "what no search can see (lockstep's docs/service.md#what-the-search-cannot-see)",
     ]);
   });
 
