@@ -1,7 +1,7 @@
 /** Starts the servers, publishes through the faults, and then gives each stream its own verdict. */
 import { getOrInsert, minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
-import type { Json } from '../base/json.js';
+import { textOf, type Json } from '../base/json.js';
 import { createPrng } from '../base/prng.js';
 import { duration, listed } from '../base/text.js';
 import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
@@ -192,6 +192,8 @@ export class Runner {
     const results = await unlessAborted(judged, signal);
     for (const { watch, untested } of tailed)
       if (!watch.order.hasJudged(disturbances)) untested.push(TAIL_ORDER);
+    for (const { clients: own, untested } of streams.values())
+      untested.push(...own.flatMap((client) => client.untested ?? []));
     this.streams = withCoverage(results, plan, this.faults);
     const hasStalled = results.some(({ symptoms }) =>
       symptoms.some(({ verdict }) => verdict === 'stalled'),
@@ -232,9 +234,10 @@ export class Runner {
       const shared = { admin, inventory, disturbances: this.#disturbances };
       const stream = new TestedStream({ plan, position, origins, prng, ...shared });
       await stream.create(this.#signal).catch((error: unknown) => {
-        const { code, message } = toErrorData(error);
+        const { code, message, detail } = toErrorData(error);
         if (code !== 'usage') throw error;
-        throw new LockstepError(code, `${placeOf(plan.where)}: ${plan.where}: ${message}`);
+        const where = `${plan.where}${textOf(detail?.['within'])}`;
+        throw new LockstepError(code, `${placeOf(where)}: ${where}: ${message}`);
       });
       streams.set(stream.name, stream);
       this.topics.set(stream.name, stream.untested);

@@ -352,20 +352,19 @@ export class TestedStream {
     return message;
   };
 
-  /** Errors: usage, with the server's reason; timeout; interrupted. */
+  /** Errors: usage, with the server's reason, and for a consumer its path `within` the stream; timeout; interrupted. */
   async create(signal: AbortSignal): Promise<void> {
-    const refuse = (owner: string) => (error: unknown) => {
-      throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error, owner);
+    const refuse = (consumer?: TestedConsumer) => (error: unknown) => {
+      throw apiErrorOf(error) === null || isTransient(error)
+        ? error
+        : this.#refusal(error, consumer);
     };
-    await placed(() => this.#admin.createStream(forServer(this.config)), signal).catch(
-      refuse(this.name),
-    );
-    for (const consumer of this.consumers)
-      await consumer.create().catch(refuse(`the consumer ${consumer.name} of ${this.name}`));
+    await placed(() => this.#admin.createStream(forServer(this.config)), signal).catch(refuse());
+    for (const consumer of this.consumers) await consumer.create().catch(refuse(consumer));
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
     this.#confirm(this.config, objectOf(config));
-    for (const { name, sent, answer } of this.consumers)
-      this.#checkKnown(sent, answer, `the consumer ${name}`);
+    for (const consumer of this.consumers)
+      this.#checkKnown(consumer.sent, consumer.answer, consumer);
     if (retentionOf(this.config) === 'interest') await this.#untilInterested();
   }
 
@@ -410,25 +409,28 @@ export class TestedStream {
   /** Errors: usage, if the servers ignored a key. */
   #confirm(sent: Json, answer: Json): void {
     this.revisions.confirm(answer);
-    this.#checkKnown(sent, answer, this.name);
+    this.#checkKnown(sent, answer);
   }
 
-  #checkKnown(sent: Json, answer: Json, owner: string): void {
+  #checkKnown(sent: Json, answer: Json, consumer?: TestedConsumer): void {
     const key = ignoredKey(sent, answer);
     if (key === undefined) return;
-    const text = `nats-server ${this.#version} does not know the key "${plain(key)}"`;
-    const advice = owner === this.name ? adviceOn({ [key]: sent[key] }) : null;
+    const advice = consumer === undefined ? adviceOn({ [key]: sent[key] }) : null;
     const remedy = advice ?? 'correct it or leave it out';
-    throw new LockstepError('usage', `${text} of ${plain(owner)}; ${remedy}`);
+    throw this.#usageError(`does not know the key "${plain(key)}" of`, `; ${remedy}`, consumer);
   }
 
-  #refusal(error: unknown, owner = this.name): LockstepError {
+  #refusal(error: unknown, consumer?: TestedConsumer): LockstepError {
     const reason = toErrorData(error).message.replace(/^\S+ /, '');
-    const text = `nats-server ${this.#version} refuses ${plain(owner)}: ${reason}`;
-    return new LockstepError('usage', text);
+    return this.#usageError('refuses', `: ${reason}`, consumer);
   }
 
-  get #version(): string {
-    return this.#admin.connection.info?.version ?? '';
+  /** The name of the stream or its consumer stands between the two texts. */
+  #usageError(before: string, after: string, consumer?: TestedConsumer): LockstepError {
+    const version = this.#admin.connection.info?.version ?? '';
+    const owner = consumer ? `the consumer ${consumer.name} of ${this.name}` : this.name;
+    const within = consumer ? `.consumers[${this.consumers.indexOf(consumer)}]` : '';
+    const text = `nats-server ${version} ${before} ${plain(owner)}${after}`;
+    return new LockstepError('usage', text, { within });
   }
 }

@@ -225,6 +225,22 @@ onServers('streams on servers', () => {
     expect((await run(scenarioOf(fields))).code).toBe(code);
   });
 
+  it.concurrent.each([
+    ['max_byts: 1', '', /file:5: streams\[0\]: nats-server .* S[:;] .*\n$/],
+    [
+      '',
+      'ack_polcy: all',
+      /file:8: streams\[0\]\.consumers\[1\]: .* the consumer b of S[:;] .*\n$/,
+    ],
+  ])('a key that the server does not know has its line: %s%s', async (own, consumer, line) => {
+    const head = 'version: 1\nname: a\nservers: 1\nstreams:';
+    const consumers = `    consumers:\n      - a\n      - config: { name: b, ${consumer} }`;
+    const { code, stderr } = await run(
+      fileOf(`${head}\n  - config: { name: S, ${own} }\n${consumers}`),
+    );
+    expect([code, stderr]).toEqual([64, expect.stringMatching(line)]);
+  });
+
   it.concurrent('a run that its time limit ends does not pass', async () => {
     const { code } = await run(scenarioOf({ duration: '1m' }), '--time-limit', '1s');
     expect(code).toBe(2);
