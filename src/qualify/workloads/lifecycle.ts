@@ -37,6 +37,8 @@ interface Asset {
   states: (string | null)[];
 }
 
+type Listed = Pick<Asset, 'kind' | 'name' | 'states'>;
+
 class Lifecycle implements Client {
   confirmed = 0;
   readonly load = {
@@ -72,7 +74,9 @@ class Lifecycle implements Client {
     const found = await Promise.all(obstacles);
     const sound = this.#assets.filter((_, at) => found[at]?.length === 0);
     this.#sound = sound;
-    const mislisted = await this.#mislisted(holders === 0 ? [] : sound).catch((error: unknown) => {
+    const mislisted = await this.#mislisted(
+      holders === 0 ? [] : [...sound, ...(await this.#tested())],
+    ).catch((error: unknown) => {
       // A list that is not given must not hide what the replicas show.
       if (found.flat().length === 0) throw error;
       return [];
@@ -80,8 +84,18 @@ class Lifecycle implements Client {
     return [...found.flat(), ...mislisted];
   }
 
+  /** Its stream, and the consumers that the run reads and a server has. */
+  async #tested(): Promise<Listed[]> {
+    const { inventory, stream, consumers } = this.#context;
+    const tested: Listed[] = [{ kind: 'stream', name: stream, states: [''] }];
+    for (const { name } of consumers())
+      if ((await inventory.copiesOf(stream, name)).size > 0)
+        tested.push({ kind: 'consumer', name, states: [''] });
+    return tested;
+  }
+
   /** The metadata can keep what no server runs, and then refuses its subjects or counts it toward a limit. */
-  async #mislisted(assets: readonly Asset[]): Promise<Obstacle[]> {
+  async #mislisted(assets: readonly Listed[]): Promise<Obstacle[]> {
     const { admin, stream } = this.#context;
     const has = (kind: Asset['kind']): boolean => assets.some((each) => each.kind === kind);
     const names = {

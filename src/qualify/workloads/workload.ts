@@ -55,6 +55,7 @@ export interface Context {
 }
 
 export interface Changeable {
+  readonly name: string;
   /** Updates drawn settings. Errors: timeout, originRefused. */
   change(): Promise<void>;
 }

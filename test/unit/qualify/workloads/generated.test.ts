@@ -253,6 +253,8 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['ignores deletions', 'revived', { workloads: ['lifecycle'] }],
   ['lists a deleted stream', 'revived', { workloads: ['lifecycle'] }],
   ['lists a deleted consumer', 'revived', { workloads: ['lifecycle'] }],
+  ['omits the first stream', 'vanished', { workloads: ['lifecycle'] }],
+  ['omits the first consumer', 'vanished', { consumers: [PULL], workloads: ['lifecycle'] }],
   ['lists no new stream', 'vanished', { workloads: ['lifecycle'] }],
   ['knows no id in flight', 'duplicated', { workloads: ['messageIds'] }],
   ['creates an old key again', 'overwritten', { workloads: ['compareAndSet'] }],

@@ -227,11 +227,14 @@ export class Model {
 
   streamNames(): Promise<string[]> {
     const own = this.#has('lists no new stream') ? [] : this.#streams.keys();
-    return Promise.resolve(['S', ...own, ...this.#ghosts]);
+    return Promise.resolve(
+      ['S', ...own, ...this.#ghosts].slice(Number(this.#has('omits the first stream'))),
+    );
   }
 
   consumerNames(): Promise<string[]> {
-    return Promise.resolve([...this.#consumers.keys(), ...this.#ghosts]);
+    const names = [...this.#consumers.keys(), ...this.#ghosts];
+    return Promise.resolve(names.slice(Number(this.#has('omits the first consumer'))));
   }
 
   #put(all: Map<string, Json>, name: string, config: Json): Promise<Json> {
