@@ -88,10 +88,12 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     const own = periodsOn(server, periods);
     return own === null ? losses : new Losses(entries, { ...history, periods: own }, copies);
   };
-  const whole = new Set(copies.length === 0 ? [] : withoutGaps(expectation));
+  /** By server: how many messages it lacks in the end. */
+  const lasting = new Map<string, number>();
   const shortfalls = copies.map((copy) => {
     const { fates, shortfall } = lossesOn(copy.server).of(copy);
-    if (shortfall !== null || fates.includes('lost')) whole.delete(copy.server);
+    const { length: lost } = fates.filter((fate) => fate === 'lost');
+    lasting.set(copy.server, lost + (shortfall?.count ?? 0));
     for (const [at, fate] of fates.entries()) {
       if (fate !== null) counts[fate]++;
       if (fate !== 'lost') continue;
@@ -110,8 +112,8 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     return [{ amount, text }];
   });
   for (const each of unnamedLosses(shortfalls).flat()) differences.addUnnamed(each);
-  for (const server of whole) {
-    const gap = lossesOn(server).gapOf(server);
+  for (const server of copies.length === 0 ? [] : withoutGaps(expectation)) {
+    const gap = lossesOn(server).gapOf(server, lasting.get(server));
     if (gap === null) continue;
     const text = `${server} lacked ${counted(gap.count, 'message')} for ${duration(gap.forMs, 0)}`;
     differences.addUnnamed({ symptom: 'lost', amount: gap.count, parts: [MESSAGES], text });

@@ -143,8 +143,12 @@ export class Losses {
     return { fates, shortfall: this.#shortfall(own, fates) };
   }
 
-  /** The largest gap of a server's copy, even if that was filled again or has left the stream's group. */
-  gapOf(server: string): Gap | null {
+  /**
+   * The largest gap of a server's copy, even if that was filled again or has left the stream's group.
+   *
+   * @param known  the messages whose loss is counted already
+   */
+  gapOf(server: string, known = 0): Gap | null {
     const own = (this.#watched.sightings.get(server) ?? []).flatMap((seen) =>
       seen.untilMs === undefined ? seen : [seen, { ...seen, atMs: seen.untilMs }],
     );
@@ -152,7 +156,7 @@ export class Losses {
     const counts = own.map((seen) => {
       // A mirror, or one of several replicas, may go back, and catch up again.
       reached = Math.max(this.#isAlone ? reached : 0, seen.last);
-      return this.#lacking(seen, reached);
+      return Math.max(0, this.#lacking(seen, reached) - known);
     });
     let [gap, from]: [Gap | null, number] = [null, 0];
     for (const [at, { atMs }] of own.entries()) {

@@ -111,14 +111,17 @@ export interface ReportedCopy extends Copy, Reports {
  */
 export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boolean): Obstacle[] {
   const own = refuted(copy, mayRemove, hasMarkers);
-  if (own.length > 0) return own;
   const { toClients, wrongLast, before } = copy;
   const server = `${copy.server}, in the stream's info,`;
-  if (wrongLast === undefined)
-    return toClients ? refuted({ ...copy, ...toClients, server }, mayRemove, hasMarkers) : [];
-  const text = `${server} reports ${grouped(wrongLast)} as its last sequence, and is at ${grouped(before.last)}`;
-  const amount = Math.abs(wrongLast - before.last);
-  return [{ symptom: 'misreported', amount, parts: ['last sequence'], text }];
+  if (wrongLast !== undefined) {
+    const text = `${server} reports ${grouped(wrongLast)} as its last sequence, and is at ${grouped(before.last)}`;
+    const amount = Math.abs(wrongLast - before.last);
+    return [...own, { symptom: 'misreported', amount, parts: ['last sequence'], text }];
+  }
+  const told = toClients ? refuted({ ...copy, ...toClients, server }, mayRemove, hasMarkers) : [];
+  const isRepeated = ({ parts, amount }: Obstacle): boolean =>
+    own.some((each) => each.parts[0] === parts[0] && each.amount === amount);
+  return [...own, ...told.filter((each) => !isRepeated(each))];
 }
 
 /** What a message takes in a store. */
@@ -138,12 +141,15 @@ export function misweighed(
   { least, most, marker, smallest, largest }: Weights,
 ): Obstacle[] {
   const messages = [...held.values()].filter((each) => each !== null);
-  const unread = before.messages - messages.length - markers.size;
-  if (bytes === undefined || unread < 0 || messages.length < held.size) return [];
-  const [low, high] = [
-    sumOf(messages, least) + (markers.size + unread) * smallest,
-    sumOf(messages, most) + markers.size * marker + unread * largest,
-  ];
+  if (bytes === undefined) return [];
+  const unread = before.messages - held.size - markers.size;
+  // A count that is too low may leave out any messages, and one that nobody published has any size.
+  const low =
+    sumOf(messages, least) + markers.size * smallest + unread * (unread < 0 ? largest : smallest);
+  const high =
+    messages.length < held.size
+      ? Infinity
+      : sumOf(messages, most) + markers.size * marker + Math.max(0, unread) * largest;
   if (bytes >= low && bytes <= high) return [];
   const holds = bytes < low ? `at least ${grouped(low)}` : `at most ${grouped(high)}`;
   const text = `${server} reports ${counted(bytes, 'byte')}, and holds ${holds}`;

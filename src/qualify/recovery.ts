@@ -261,10 +261,11 @@ export class Recovery {
       const found = await attempt();
       if (found.every(({ isFinal }) => isFinal)) return this.#foundBy(client, found);
       await passes(FINAL_AFTER_MS + POLL_MS, this.#options.signal);
-      return this.#foundBy(
-        client,
-        (await attempt()).filter(({ isFinal }) => isFinal),
-      );
+      // Settings do not depend on the work that has stalled.
+      const wasOutdated = found.some(({ symptom }) => symptom === 'outdated');
+      const isProved = ({ isFinal, symptom }: Obstacle): boolean =>
+        isFinal === true || (wasOutdated && symptom === 'outdated');
+      return this.#foundBy(client, (await attempt()).filter(isProved));
     });
     return (await Promise.all(audits)).flat();
   }

@@ -145,7 +145,8 @@ export class Replicas {
   async cleanUp(seen: Seen, read: ReadCopy): Promise<Obstacle[]> {
     const { admin, monitor, stallAtMostMs } = this.#options;
     const { servers } = this;
-    if (servers === null || this.#stream.hasLeftovers) return [];
+    const { hasLeftovers } = this.#stream;
+    if (servers === null) return [];
     const leftovers = new Leftovers(this.#stream, seen, { admin, monitor, servers, read });
     const late = await this.#watch.until(
       () => this.#watch.orUnavailable(leftovers.findExpired()),
@@ -158,11 +159,14 @@ export class Replicas {
     const kept = await this.#watch.until(
       () => this.#watch.orUnavailable(leftovers.find()),
       () => -leftovers.total,
-      CLEAN_UP_STALLS * stallAtMostMs.copies,
+      Math.min(CLEAN_UP_STALLS * stallAtMostMs.copies, hasLeftovers ? EXPIRY_GRACE_MS : Infinity),
     );
-    const found = kept?.symptom === 'lingering' ? [together([expired, kept])] : [expired, kept];
+    const found =
+      kept?.symptom === 'lingering'
+        ? [together([expired, kept])]
+        : [expired, hasLeftovers ? null : kept];
     const obstacles = found.filter((each) => each !== null);
-    this.#stream.hasLeftovers = obstacles.length > 0;
+    this.#stream.hasLeftovers ||= obstacles.length > 0;
     return obstacles;
   }
 

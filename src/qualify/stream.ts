@@ -111,7 +111,7 @@ export class TestedStream {
   readonly isCopied: boolean;
   /** Its longest wait without progress after the faults, of those that ended well. */
   stallMs = 0;
-  /** It did not remove something in time, so no later reading waits for that again. */
+  /** It did not remove something in time, so later readings wait only briefly for that. */
   hasLeftovers = false;
   /** Topics for the line `not tested:` that only the run itself knows. */
   readonly untested: string[] = [];

@@ -18,7 +18,6 @@ import { HEADER_FROM_SIZE } from './ledger.js';
 import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
-import type { SymptomResult } from './stream-result.js';
 import { WORKLOADS } from './workloads/list.js';
 
 const NAMES_SHOWN = 3;
@@ -69,7 +68,7 @@ const REMARKS = new Map([
 export const SKIPPABLE = {
   content: 'the content',
   afterStall: 'the checks after the stall',
-  afterFailedStep: 'the requests after the one that fails',
+  behindSymptoms: 'damage behind the symptoms',
   expiry: 'the expiry of the last messages',
   writes: 'writes during the faults',
   contentWithinLimits: 'the content within the limits',
@@ -127,7 +126,7 @@ export function untestedOf(
       replicasOf(config) > 1 && !wasDeposed && DEPOSING,
       ...(noted.get(name) ?? []),
       (result?.servers.length ?? 0) === 0 && SKIPPABLE.content,
-      result?.symptoms.some(failsStep) === true && SKIPPABLE.afterFailedStep,
+      (result?.symptoms.length ?? 0) > 0 && SKIPPABLE.behindSymptoms,
       (isQueue(config) || result?.matched === 0) &&
         replicasOf(config) > 1 &&
         'the content of the followers',
@@ -150,11 +149,6 @@ export function untestedOf(
     ...leftOut.map((name): [string, string[]] => [plain(name), [LEFT_OUT]]),
     ...entries,
   ]);
-}
-
-/** A step of a workload ends at its first failure. */
-function failsStep({ symptom, parts = [] }: SymptomResult): boolean {
-  return symptom === 'unavailable' && parts.some((part) => part in WORKLOADS);
 }
 
 /** What none of the runs tested. Streams of the same name count as one. */

@@ -213,7 +213,7 @@ export class TestedConsumer implements Client, Changeable {
       .consumerInfo(stream, this.name)
       .then(async (info) => {
         // The others may publish, and then it has work that this info does not show.
-        const ofReplicas = await this.#replicas(info);
+        const ofReplicas = await this.#replicas(seen.held, info);
         return [await this.#open(seen.held, info), await this.#unconfirmed(), ...ofReplicas];
       })
       .catch((error: unknown) => [this.#failure(error)]);
@@ -242,7 +242,7 @@ export class TestedConsumer implements Client, Changeable {
       .consumerInfo(stream, this.name)
       .then(async (info) => {
         const own = (await this.#owed(held, info)) ?? this.#unfinished(info);
-        return own ?? (await this.#replicas(info))[0] ?? null;
+        return own ?? (await this.#replicas(held, info))[0] ?? null;
       })
       .catch((error: unknown) => this.#failure(error));
     return obstacle && { ...obstacle, consumer: this.name };
@@ -287,6 +287,10 @@ export class TestedConsumer implements Client, Changeable {
 
   #isOwed(message: Published): boolean {
     return this.#isOpen(message) && this.#left(message) > 0;
+  }
+
+  #owedOf(held: Seen['held']): number[] {
+    return [...held].flatMap(([seq, message]) => (message && this.#isOwed(message) ? seq : []));
   }
 
   /** How many more deliveries `max_deliver` allows, if the worker got all so far. */
@@ -342,8 +346,10 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   /** What its replicas lack. Their states can be compared only when it has no work left. */
-  async #replicas(info: Json): Promise<Obstacle[]> {
-    const isIdle = this.#unfinished(info) === null;
+  async #replicas(held: Seen['held'], info: Json): Promise<Obstacle[]> {
+    const [waiting, unacked] = workOf(info);
+    // Its count of waiting messages may be wrong.
+    const isIdle = unacked === 0 && (waiting === 0 || this.#owedOf(held).length === 0);
     const behind = await this.#behind(info);
     const states = behind === null && isIdle ? [await this.#forgetful(), await this.#ahead()] : [];
     return [behind, ...states, await this.#outdated()].filter((each) => each !== null);
@@ -363,9 +369,7 @@ export class TestedConsumer implements Client, Changeable {
     const isIdle = workOf(info).every((count) => count === 0);
     const idleSinceMs = isIdle ? (this.#idleSinceMs ?? performance.now()) : null;
     this.#idleSinceMs = null;
-    const owed = [...held].flatMap(([seq, message]) =>
-      message && this.#isOwed(message) ? seq : [],
-    );
+    const owed = this.#owedOf(held);
     // A limit may have removed some of them since.
     const seq = mayLackMessages() ? await admin.firstStored(stream, owed) : (owed[0] ?? null);
     if (seq === null) return null;
@@ -443,12 +447,16 @@ export class TestedConsumer implements Client, Changeable {
   async #outdated(): Promise<Obstacle | null> {
     const { inventory, stream } = this.#context;
     const wanted = wantedSettings(this.sent, this.answer);
-    const wrong = [...(await inventory.copiesOf(stream, this.name))].flatMap(([server, config]) => {
-      const [keys = []] = this.#changes
-        .map((changes) => changedSettings(config, { ...wanted, ...changes }, this.sent))
-        .sort((one, other) => one.length - other.length);
-      return keys.length === 0 ? [] : { server, keys };
-    });
+    const copies = [...(await inventory.copiesOf(stream, this.name))];
+    // An unanswered update holds on all replicas or on none.
+    const [wrong = []] = this.#changes
+      .map((changes) =>
+        copies.flatMap(([server, config]) => {
+          const keys = changedSettings(config, { ...wanted, ...changes }, this.sent);
+          return keys.length === 0 ? [] : { server, keys };
+        }),
+      )
+      .sort((one, other) => keyCount(one) - keyCount(other));
     if (wrong.length === 0) return null;
     const extent = countedParts(wrong.flatMap(({ keys }) => keys.map(plain)));
     const where = listed(wrong.map(({ server }) => server));
@@ -472,6 +480,10 @@ export class TestedConsumer implements Client, Changeable {
       text,
     };
   }
+}
+
+function keyCount(replicas: readonly { readonly keys: readonly string[] }[]): number {
+  return sumOf(replicas, ({ keys }) => keys.length);
 }
 
 function workOf(info: Json): [waiting: number, unacknowledged: number] {

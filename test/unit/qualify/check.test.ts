@@ -420,6 +420,15 @@ describe('a later repair hides nothing', () => {
     expect(textsOf(check(published, end, { watched }))).toEqual(texts);
   });
 
+  it.each([
+    [9, []],
+    [5, ['n1 lacked 4 messages for 3 s']],
+  ])('nor does a lasting loss, if it held %i of 10', (messages, texts) => {
+    const copy = holding(published, [1, ...span(3, 30)]);
+    const checked = check(published, [copy], { watched: reports(lasting, 1, messages) });
+    expect(textsOf(checked)).toEqual(['n1 lacks 1 acknowledged message: 2', ...texts]);
+  });
+
   it('nor does a replica that stands still', () => {
     const watch = new StreamWatch({ name: 'S' } as WatchOptions);
     using now = vi.spyOn(Date, 'now');

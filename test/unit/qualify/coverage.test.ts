@@ -169,11 +169,11 @@ describe('not tested', () => {
   });
 
   it.each([
-    ['deletes', true],
-    ['load', false],
-  ])('are the later requests of a step, if %s fails: %s', (part, isNamed) => {
-    const topics = untested([A], [], 0, [{ symptom: 'unavailable', parts: [part] }]).get('A');
-    expect(topics?.includes(SKIPPABLE.afterFailedStep)).toBe(isNamed);
+    [[{ symptom: 'unavailable' }], true],
+    [[], false],
+  ])('is what the symptoms %j can hide: %s', (symptoms, isNamed) => {
+    const topics = untested([A], [], 0, symptoms).get('A');
+    expect(topics?.includes(SKIPPABLE.behindSymptoms)).toBe(isNamed);
   });
 
   it('is scaling, if an update left the replicas as they were', () => {

@@ -133,6 +133,39 @@ it.each<[number, number, Partial<Record<'mayRemove' | 'hasMarkers', true>>, numb
   expect(miscount(copy, can.mayRemove ?? false, can.hasMarkers ?? false)).toHaveLength(length);
 });
 
+it.each([
+  [2, [1]],
+  [9, [1, 8]],
+])('a copy of one message reports 2, and its info %i', (messages, amounts) => {
+  const [own, told] = [2, messages].map((count) => ({ first: 1, last: 9, messages: count }));
+  const held = new Map([[2, acknowledged()]]);
+  const copy = { server: 'n1', held, upTo: Infinity, before: own!, after: own! };
+  const toClients = { before: told!, after: told! };
+  expect(miscount({ ...copy, toClients }, false, false).map(({ amount }) => amount)).toEqual(
+    amounts,
+  );
+});
+
+it.each<[string, number, boolean, number, number]>([
+  ['too low a count', 1, false, 100, 0],
+  ['too low a count', 1, false, 200, 0],
+  ['too low a count', 1, false, 2_000, 1],
+  ['a foreign message', 2, true, 2_000, 0],
+  ['a foreign message', 2, true, 50, 1],
+])(
+  'beside %s (%i, %s), two messages are said to take %i bytes',
+  (_, messages, isForeign, bytes, length) => {
+    const held = new Map([
+      [1, acknowledged()],
+      [2, isForeign ? null : acknowledged()],
+    ]);
+    const before = { first: 1, last: 2, messages };
+    const copy = { server: 'n1', held, upTo: Infinity, before, after: before, bytes };
+    const weights = { least: () => 100, most: () => 100, marker: 0, smallest: 10, largest: 100 };
+    expect(misweighed(copy, weights)).toHaveLength(length);
+  },
+);
+
 it('a copy answers for a refused message, unless its origin gave it out too', () => {
   const ledger = new Ledger(0);
   const refused = Object.assign(ledger.add('a', 16, 0), { isRejected: true });
