@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { expect, it, vi } from 'vitest';
 import { sumOf } from '../../../src/base/collections.js';
+import { timestamp } from '../../../src/kit/service/clock.js';
 import type { Address } from '../../../src/kit/service/outside/address.js';
 import { Exchanges } from '../../../src/kit/service/outside/exchanges.js';
 import { Listener } from '../../../src/kit/service/outside/listener.js';
@@ -37,9 +38,10 @@ it('a dependency that responds in parts may finish after its response is lost', 
 });
 
 it.each([
-  ['never responds has an exchange for each message', false, [8, 4]],
-  ['has responded before may be sent several at once', true, [5, 12]],
-])('a dependency that %s', async (_, responds, sizes) => {
+  ['never responds has an exchange for each message', false, null, [8, 4]],
+  ['has responded before may be sent several at once', true, null, [5, 12]],
+  ['has answered a login has an exchange for each finished message', true, 1, [5, 8, 4]],
+])('a dependency that %s', async (_, responds, finishedMs, sizes) => {
   const [exchanges, process] = [new Exchanges(), new ClientProcess(() => undefined)];
   const caller = { service: 'a', dependency: 'db', process, exchanges };
   const greet = (far: Socket): unknown =>
@@ -56,7 +58,7 @@ it.each([
       'data',
     );
   const total = (): number => sumOf(exchanges.all, ({ bytes }) => bytes);
-  const [one, other] = ['a', 'b'].map((label) => ({ step: { label } }) as Unfinished);
+  const [one, other] = ['a', 'b'].map((label) => ({ step: { label }, finishedMs }) as Unfinished);
   for (const message of [one!, one!, other!]) {
     vi.spyOn(process.inHand, 'current', 'get').mockReturnValue(message);
     const before = total();
@@ -64,6 +66,32 @@ it.each([
     await expect.poll(total).toBe(before + 4);
   }
   expect(exchanges.all.map(({ bytes }) => bytes)).toEqual(sizes);
+});
+
+it('a request that follows a frame without a response is lost with that frame', async () => {
+  const [exchanges, process] = [new Exchanges(), new ClientProcess(() => undefined)];
+  const caller = { service: 'a', dependency: 'db', process, exchanges };
+  const serve = (far: Socket): unknown =>
+    far
+      .on('error', () => undefined)
+      .on('data', (data) => data.includes('work') && far.write('done'));
+  await using db = await Listener.open(createServer(serve));
+  const address = { host: '127.0.0.1', port: db.port } as Address;
+  await using proxy = await Listener.open(
+    createServer((near) => new Passage(near, address, caller)),
+  );
+  const client = connect({ port: proxy.port, host: '127.0.0.1', noDelay: true });
+  client.write('pong');
+  await expect.poll(() => timestamp() - exchanges.all[0]!.atMs).toBeGreaterThan(500);
+  client.write('work');
+  await once(client, 'data');
+  exchanges.intercept = () => {
+    client.write('work');
+    return false;
+  };
+  client.write('pong');
+  await once(client, 'error');
+  expect(exchanges.all[1]).toMatchObject({ bytes: 8, lost: { part: 'request' } });
 });
 
 it.each([

@@ -15,6 +15,8 @@ export interface Exchange {
   readonly previous: { readonly bytes: number; readonly atMs: number } | null;
   /** The size of the request so far. */
   bytes: number;
+  /** The size of its first piece, and how long after that the last one came, if that was well after it. */
+  pause?: { readonly bytes: number; readonly ms: number };
   /** Requests with the same words, or the same leading ones, share one of these. Empty: TLS hides them. */
   wordings: readonly string[];
   /** The size of the first piece of the response; 0: none has come. */
@@ -51,6 +53,12 @@ export class Exchanges {
       (each) => each.dependency === dependency && isNear(each.bytes, bytes),
     );
     return maxOf([0, ...alike.map(({ restMs = 0 }) => restMs)]);
+  }
+
+  /** The longest `pause` among the requests to the same dependency that began like this one. */
+  pauseMsOf({ dependency, bytes }: Exchange): number {
+    const pauses = this.all.flatMap((each) => (each.dependency === dependency && each.pause) || []);
+    return maxOf([0, ...pauses.flatMap((pause) => (isNear(pause.bytes, bytes) ? pause.ms : []))]);
   }
 
   /** Returns whether this part passes. */

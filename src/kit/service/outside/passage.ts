@@ -9,7 +9,7 @@ import type { Address } from './address.js';
 import type { Exchange, Exchanges } from './exchanges.js';
 import { WORDING_BYTES, wordingsOf } from './wording.js';
 
-/** A part of a response that comes later was not merely split on its way. */
+/** A part of a request or a response that comes later was not merely split on its way. */
 const LATE_MS = 5;
 const LINGER_MS_MAX = 1_000;
 
@@ -29,6 +29,7 @@ export class Passage {
   #last: Exchange | null = null;
   /** The beginning of its request. */
   #head = Buffer.alloc(0);
+  #firstBytes = 0;
   /** The message that the service had in hand at its latest request. */
   #message: Unfinished | null = null;
   #isAnswered = true;
@@ -79,8 +80,9 @@ export class Passage {
   #onRequest(piece: Buffer): boolean {
     if (this.#caller === null) return true;
     const { service, dependency, process, exchanges } = this.#caller;
-    // A dependency that never responds, as a sink of logs, has an exchange for each message.
-    const isNext = this.#answeredMs === 0 && this.#message !== process.inHand.current;
+    // What a handler has sent without awaiting a response, as to a sink of logs, ends with its message.
+    const isOver = this.#answeredMs === 0 || this.#message?.finishedMs !== null;
+    const isNext = isOver && this.#message !== process.inHand.current;
     this.#message = process.inHand.current;
     if (this.#isAnswered || (isNext && this.#last!.lost === null)) {
       const previous = this.#last && { bytes: this.#last.bytes, atMs: this.#last.atMs };
@@ -98,8 +100,11 @@ export class Passage {
       this.#isAnswered = false;
       process.asking.add(this);
       this.#head = Buffer.alloc(0);
+      this.#firstBytes = piece.length;
       exchanges.add(this.#last);
     }
+    const ms = timestamp() - this.#last!.atMs;
+    if (this.#last!.bytes > 0 && ms > LATE_MS) this.#last!.pause = { bytes: this.#firstBytes, ms };
     this.#last!.bytes += piece.length;
     if (this.#head.length < WORDING_BYTES) {
       this.#head = Buffer.concat([this.#head, piece.subarray(0, WORDING_BYTES)]);
@@ -128,9 +133,15 @@ export class Passage {
     const last = this.#last!;
     if (last.lost !== null) return false;
     if (this.#caller!.exchanges.pass(last, part, timestamp())) return true;
-    if (this.#isClosing) return false;
-    if (last.endsOrderly === true) this.close();
-    else this.#reset();
+    const cut = (): void => {
+      if (this.#isClosing || this.#near.destroyed) return;
+      if (last.endsOrderly === true) this.close();
+      else this.#reset();
+    };
+    // The first piece may need no response, as the answer to a ping. The real request then follows it.
+    const pauseMs = part === 'request' ? this.#caller!.exchanges.pauseMsOf(last) : 0;
+    if (pauseMs === 0) cut();
+    else setTimeout(cut, Math.min(LINGER_MS_MAX, 2 * pauseMs)).unref();
     return false;
   }
 }
