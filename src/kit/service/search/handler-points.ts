@@ -15,7 +15,7 @@ import {
   type PointFinder,
 } from './goal.js';
 import { pathsOf, type Path } from './paths.js';
-import { placeOf, sitesIn, type Site } from './sites.js';
+import { groupBy, placeOf, sitesIn, withoutIds, type Site } from './sites.js';
 import { noWork, workPoint } from './work-points.js';
 
 /** The delays of the points in a handler that takes this long. Each list is one goal. */
@@ -156,8 +156,12 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
     own.length === site.steps.length &&
     leastMs < 2 * workMs &&
     heldMs > 1.5 * leastMs;
+  // The start of its handler may lie in the time of an earlier message.
+  const mayBeginEarlier = leastMs - minOf(timesMs) > LONG_MS && isSideBySide(own[0]!, service);
   const mayOverlap =
-    mayQueueInside || (heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs));
+    mayQueueInside ||
+    mayBeginEarlier ||
+    (heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs));
   // With one ack for a batch, work begins once for each batch.
   const workNth = (round: number): number =>
     own.length < site.steps.length ? placeIn(own.length, round) : nthIn(site, round);
@@ -175,6 +179,18 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
   const point = { ...where, at: 'work', nth: workNth(0) } as const;
   return mayOverlap ? overlapping : [{ points: [point], handler: { of, lengthMs, isQuick: true } }];
+}
+
+/** Whether a message of this source has ended too soon after the one before it, for what its subject takes alone. */
+function isSideBySide(step: Step, { steps }: KnownService): boolean {
+  const ends = steps.filter((each) => each.handling && sourceKey(each) === sourceKey(step));
+  const workMsOf = ({ handling }: TimedStep): number => handling!.workMs ?? 0;
+  return [...groupBy(ends, ({ subject }) => withoutIds(subject)).values()].some((own) => {
+    const hasWaited = (end: TimedStep): boolean => heldMsOf(end) > AS_QUICK * workMsOf(end);
+    const [alone, behind] = [own.filter((end) => !hasWaited(end)), own.filter(hasWaited)];
+    if (alone.length === 0 || behind.length === 0) return false;
+    return minOf(alone.map(heldMsOf)) > Math.max(LONG_MS, 2 * medianOf(behind.map(workMsOf)));
+  });
 }
 
 /** The end of the handler cannot be seen, so the pace of the service has to do. */
