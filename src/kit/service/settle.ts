@@ -58,6 +58,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
   checkTexts('settled: heartbeats', heartbeats, "a subject such as 'status.>'", PATTERN);
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
   const { client, traffic, patience, faultMs, defaultWithin } = test.parts;
+  traffic.quietMs = Math.max(traffic.quietMs, quietMs);
   const within = options.within ?? defaultWithin();
   const withinMs = parsePositiveDuration('within', within);
   const inHandMsMax = Math.min(DEFAULT_ACK_WAIT_MS, withinMs / 2);

@@ -80,7 +80,10 @@ async function forward(
   if (typeof given === 'string') return given;
   if (observer === null) return 'refused';
   const { method = 'GET', url: path = '/' } = asked;
-  const step = stepOf(method, path, given.body);
+  const step = {
+    ...stepOf(method, path, given.body),
+    headersDigest: digestOf(...asked.rawHeaders),
+  };
   const length = given.body.length > 0 && asked.headers['content-length'] === undefined;
   const headers = [
     ...endToEnd(asked),

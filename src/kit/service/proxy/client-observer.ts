@@ -215,8 +215,9 @@ export class ClientObserver implements ConnectionObserver {
     const kind = reply === null ? 'message' : 'request';
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
     if (reply === null) return this.#pass(step, connection.isOpen);
-    setBounded(this.#traffic.received, reply, step);
-    return this.receive(step, connection);
+    const asked = { ...step, headersDigest: digestOf(headers) };
+    setBounded(this.#traffic.received, reply, asked);
+    return this.receive(asked, connection);
   }
 
   /** A message that the client has to finish. Returns whether it passes. */
@@ -369,6 +370,8 @@ export class ClientObserver implements ConnectionObserver {
     let passes = connection.isOpen;
     if (typeof stream === 'string' && isSeq(seq) && seq > 0) {
       setBounded(this.#storedPrefixes, prefix, true);
+      if (this.#service !== null && ID.test(frame.headers))
+        this.#traffic.streamsWithIds.add(stream);
       // A counter stream stores the new total, `val`, in place of the published body.
       const source = duplicate === true || val !== undefined || isAmbiguous ? 'retry' : 'publisher';
       if (!endsBatch(frame))

@@ -47,6 +47,8 @@ export interface Step {
   readonly consumer?: string;
   readonly seq?: number;
   readonly attempt?: number;
+  /** Of a request: a digest of its headers, which may be all that tells it from another. */
+  readonly headersDigest?: string;
   /** Of a delivery: lockstep has asked for it before the end of the ack wait. */
   readonly isEarly?: boolean;
   /** Of an HTTP response: its status came well before its end. */
@@ -95,6 +97,10 @@ export class Traffic {
   isOpaque = false;
   /** The subjects on which a service has published a message with an id. */
   readonly subjectsWithIds = new Map<string, true>();
+  /** The streams that have confirmed such a message. A server may have mapped its subject. */
+  readonly streamsWithIds = new Set<string>();
+  /** The longest `quiet` of the test's calls of `settled()`. */
+  quietMs = 0;
   /** The test's own messages since its first service started, and those that were not in a list. */
   sentByTest = 0;
   sentSingly = 0;

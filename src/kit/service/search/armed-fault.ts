@@ -27,6 +27,7 @@ import {
   type Proof,
 } from './injection.js';
 import { LagMeter } from './lag.js';
+import { untilPulling } from './open-pulls.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
 import { isDurableIn } from './sites.js';
@@ -365,14 +366,17 @@ export class ArmedFault {
     await workAlone?.();
   }
 
-  /** Waits for the point's delay. Returns the message of the step, if the service has to finish it. */
-  async #delay({ proxies }: Service, step: Step | null): Promise<Unfinished | null> {
+  /** Waits for the point's delay, and until an idle service pulls. Returns the message of the step, if the service has to finish it. */
+  async #delay(service: Service, step: Step | null): Promise<Unfinished | null> {
     const delayMs = parsePositiveDuration('delay', this.#point.delay ?? '1ms');
     const waiting = passes(delayMs, this.#target.parts.signal);
     // A delivery is in hand once its frame has passed.
     await Promise.resolve();
-    const message = step && proxies.observer.process.inHand.find(step);
+    const message = step && service.proxies.observer.process.inHand.find(step);
     await waiting;
+    const { services, parts } = this.#target;
+    if (this.#trigger.kind === 'idle')
+      await untilPulling([service, ...siblingsOf(service, services)], parts);
     return message;
   }
 

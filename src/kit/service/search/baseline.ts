@@ -57,6 +57,8 @@ export interface Baseline {
   readonly sends: readonly string[];
   /** The longest time from the delivery of a message, or the end of the one before, to its end. */
   readonly slowestHandlerMs: number;
+  /** After this silence the test takes a service for done. */
+  readonly quietMs: number;
   readonly elapsedMs: number;
   readonly isOpaque: boolean;
   /** Whether there were more steps than lockstep keeps. */
@@ -124,15 +126,17 @@ export async function observeBaseline({
       isReplicated: isReplicated(info),
       hasConsumer: own.length > 0,
       hasReplicatedConsumer: own.some((consumer) => isReplicated(consumer.info)),
-      ...(getsIds(subjects, traffic) && { idWindowMs: numberOf(config['duplicate_window']) / 1e6 }),
+      ...(getsIds(name, subjects, traffic) && {
+        idWindowMs: numberOf(config['duplicate_window']) / 1e6,
+      }),
     };
   });
-  const { sentByTest, sentSingly, sends, isOpaque, steps } = traffic;
+  const { sentByTest, sentSingly, sends, quietMs, isOpaque, steps } = traffic;
   const handlersMs = steps.map(({ handling, atMs }) =>
     handling === undefined ? 0 : (handling.workMs ?? atMs - handling.receivedMs),
   );
   return {
-    ...{ services, sentByTest, sentSingly, sends, elapsedMs, isOpaque },
+    ...{ services, sentByTest, sentSingly, sends, quietMs, elapsedMs, isOpaque },
     paced: null,
     servers: servers.length,
     dependencies: outside.dependencies.map(({ name }) => name),

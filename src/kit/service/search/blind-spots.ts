@@ -4,7 +4,7 @@ import { duration, listed } from '../../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/descriptions.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { pathsOf } from './paths.js';
+import { furtherReplies, pathsOf } from './paths.js';
 import { siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** It stands for the limits that all searches share, which the manual lists. */
@@ -16,6 +16,15 @@ export function streamedResponses({ services }: Baseline): string[] {
   return services
     .filter(({ steps }) => steps.some(({ isStreamed }) => isStreamed))
     .map(({ name }) => `a fault of ${name} between an HTTP status and the end of its body`);
+}
+
+/** A handler counts as ended with its first reply. */
+export function repliesInParts({ services, streams }: Baseline): string[] {
+  return services.flatMap(({ steps }) =>
+    sitesIn([...furtherReplies(steps).keys()], streams).map(
+      ({ where }) => `a signal between the replies to one request on ${siteText(where)}`,
+    ),
+  );
 }
 
 /** A thread shares the process of the test. */

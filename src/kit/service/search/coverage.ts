@@ -13,6 +13,7 @@ import {
   mergedSites,
   missingProcess,
   otherInstances,
+  repliesInParts,
   shortWindows,
   streamedResponses,
   unansweredDeliveries,
@@ -135,6 +136,7 @@ export class Coverage {
     const all = [
       ...this.#failingHandlers(),
       ...streamedResponses(this.#baseline),
+      ...repliesInParts(this.#baseline),
       ...this.#betweenKills(),
       ...unansweredDeliveries(this.#baseline),
       ...this.#services.flatMap(unusedSources),

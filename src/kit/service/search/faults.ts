@@ -249,8 +249,10 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: idle.alsoBeforeEachKind(
-      alsoAmidMessages(idle.alsoWhenIdle(inHandlers(FROM_THE_START), idle.earlyAndAfterEachKind)),
+    points: idle.afterQuiet(
+      idle.alsoBeforeEachKind(
+        alsoAmidMessages(idle.alsoWhenIdle(inHandlers(FROM_THE_START), idle.earlyAndAfterEachKind)),
+      ),
     ),
     effect: stopProcess,
     proof: stopped,

@@ -4,6 +4,7 @@ import { HTTP, INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
 import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js';
+import { furtherReplies } from './paths.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
 import { numbersOf } from './sends.js';
 import { isAt, sitesIn } from './sites.js';
@@ -83,7 +84,13 @@ export function alsoDueAtStart(trigger: FaultTrigger, find: PointFinder): PointF
         step.kind === 'reply' &&
         isAt(point, step, false) &&
         (step.subscription === HTTP || numberOf(step) === undefined);
-      const isLeftOut = hasSiblings || (trigger === 'reply' && steps.some(isOutOfReach));
+      // `nats.request()` is content with the first reply.
+      const isFurther = (): boolean => {
+        const replies = steps.filter((step) => step.kind === 'reply' && isAt(point, step, false));
+        return furtherReplies(steps).has(replies[point.nth! - 1]!);
+      };
+      const isLeftOut =
+        hasSiblings || (trigger === 'reply' && (steps.some(isOutOfReach) || isFurther()));
       return isLeftOut ? [] : { ...goal, points: [point] };
     });
     return [...goals, ...goalsWith({ dueAtStart: true }, firsts)];

@@ -1,5 +1,6 @@
 /** The points at which a service has finished all that it has received. */
 import { maxOf, minOf } from '../../../base/collections.js';
+import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
@@ -45,6 +46,24 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   const number = maxOf(firsts.filter((each) => each < baseline.sentByTest));
   return [early, ...(number > early.nth ? [idleBefore(number + 1, service, baseline)] : [])];
 };
+
+/** Where no ack or reply shows the end of a handler, a service is idle only after the test's own `quiet`. */
+export function afterQuiet(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    const { services, quietMs } = setting.baseline;
+    if ('cause' in goals || quietMs === 0) return goals;
+    const unseen = services.filter(({ steps }) => {
+      const ending = new Set(steps.filter(({ handling }) => handling).map(sourceKey));
+      return inputsIn(steps).some((step) => !ending.has(sourceKey(step)));
+    });
+    const delayed = (point: Point): Point =>
+      point.at === 'idle' && unseen.some(({ name }) => name === point.service)
+        ? { ...point, delay: `${quietMs}ms` }
+        : point;
+    return goals.map((goal) => ({ ...goal, points: goal.points.map(delayed) }));
+  };
+}
 
 /** A service may take a message before it has loaded what its kind needs, so each kind is the first after a start. Another instance would get it first. */
 export function alsoBeforeEachKind(find: PointFinder): PointFinder {

@@ -55,6 +55,20 @@ export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Pat
     .sort((one, other) => rankOf(one) - rankOf(other));
 }
 
+/** The replies that follow the first one to the same request. Other code sends the last of them. */
+export function furtherReplies(steps: readonly TimedStep[]): Map<TimedStep, 'middle' | 'last'> {
+  const further = new Map<TimedStep, 'middle' | 'last'>();
+  const latest = new Map<string, TimedStep>();
+  for (const step of steps.filter(({ kind }) => kind === 'reply')) {
+    const key = `${step.service} ${messageKey(step)}`;
+    const before = step.handling === undefined ? latest.get(key) : undefined;
+    if (before !== undefined && further.has(before)) further.set(before, 'middle');
+    if (before !== undefined) further.set(step, 'last');
+    if (before !== undefined || step.handling !== undefined) latest.set(key, step);
+  }
+  return further;
+}
+
 /** @param steps  the deliveries of a path, or their ends */
 export function aimAt(of: string, steps: readonly Step[]): Pick<Goal, 'path'> {
   return { path: { of, deliveries: steps.map(deliveryName) } };

@@ -4,7 +4,7 @@ import { sourceKey } from '../proxy/in-hand.js';
 import { HTTP, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { placeIn, type Goal, type Point } from './goal.js';
-import { aimAt, pathSuffix } from './paths.js';
+import { aimAt, furtherReplies, pathSuffix } from './paths.js';
 import { isAt, partsOf, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */
@@ -21,14 +21,13 @@ export function byHandler(
   steps: readonly TimedStep[],
   { streams }: Baseline,
 ): Part[] {
-  if (!isPublishing(site.steps)) return withAims(partsOf(site, pathSuffix), (step) => [step]);
-  const kinds = sitesIn(inputsIn(steps), streams);
+  if (!isPublishing(site.steps)) {
+    const further = furtherReplies(steps);
+    const keyOf = (step: TimedStep): string => further.get(step) ?? pathSuffix(step);
+    return withAims(partsOf(site, keyOf), (step) => [step]);
+  }
   const ends = endsAfter(steps);
-  const handlerOf = (step: TimedStep): string =>
-    (ends.get(step) ?? [])
-      .map((end) => `${kinds.indexOf(siteOf(end, kinds, streams)!)}${pathSuffix(end)}`)
-      .sort()
-      .join();
+  const handlerOf = handlerRule(steps, ends, streams);
   const handlers = new Set(site.steps.filter((step) => ends.has(step)).map(handlerOf));
   const isEarly = earlyRule(steps);
   const keyOf = (step: TimedStep): string =>
@@ -37,6 +36,20 @@ export function byHandler(
     (one, other) => Number(isEarly(one.steps[0]!)) - Number(isEarly(other.steps[0]!)),
   );
   return handlers.size < 2 ? parts : withAims(parts, (step) => ends.get(step) ?? []);
+}
+
+/** The same for the steps that the same kinds and paths of message were in hand for. */
+function handlerRule(
+  steps: readonly TimedStep[],
+  ends: ReadonlyMap<TimedStep, TimedStep[]>,
+  streams: Baseline['streams'],
+): (step: TimedStep) => string {
+  const kinds = sitesIn(inputsIn(steps), streams);
+  return (step) =>
+    (ends.get(step) ?? [])
+      .map((end) => `${kinds.indexOf(siteOf(end, kinds, streams)!)}${pathSuffix(end)}`)
+      .sort()
+      .join();
 }
 
 function withAims(
@@ -116,6 +129,7 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
   return services.flatMap(({ steps }) => {
     const inputs = inputsIn(steps);
     const ends = endsAfter(steps);
+    const handlerOf = handlerRule(steps, ends, streams);
     const publishes = steps.filter(({ kind }) => kind === 'publish');
     return sitesIn(publishes, streams).flatMap(({ where, steps: own }) => {
       const lengths = runsOf(own, steps).map(({ length }) => length);
@@ -126,7 +140,8 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
       // If handlers take turns, publishes come before each end.
       const mayOverlap =
         (maxOf(lengths) > 1 && (lengths.length < inputs.length || isShared)) ||
-        own.some((step) => (ends.get(step)?.length ?? 0) > 1);
+        own.some((step) => (ends.get(step)?.length ?? 0) > 1) ||
+        (isShared && new Set(own.map(handlerOf)).size > 1);
       return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap
         ? `each publish of a handler on ${siteText(where)}, because they are many, vary or overlap`
         : [];

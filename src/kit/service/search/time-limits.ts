@@ -50,20 +50,23 @@ export async function timeLimitsOf(
     if (age.ms > 0 && stream === own) found.limits.unshift(age);
     if (age.ms > 0 && written.has(stream)) found.expiries.push(age);
     const ms = numberOf(config['duplicate_window']) / 1e6;
-    if (getsIds(subjects, traffic))
+    if (getsIds(stream, subjects, traffic))
       found.limits.push({ what: `the duplicate window of ${stream}`, ms });
   }
   return found;
 }
 
 /**
- * Whether a service has published with an id to a stream with these subjects.
+ * Whether a service has published with an id to this stream, which has these subjects.
  *
  * @internal
  */
-export function getsIds(subjects: readonly string[], { subjectsWithIds }: Traffic): boolean {
-  const withIds = [...subjectsWithIds.keys()];
-  return subjects.some((pattern) => withIds.some((each) => matches(pattern, each)));
+export function getsIds(stream: string, subjects: readonly string[], traffic: Traffic): boolean {
+  const withIds = [...traffic.subjectsWithIds.keys()];
+  return (
+    traffic.streamsWithIds.has(stream) ||
+    subjects.some((pattern) => withIds.some((each) => matches(pattern, each)))
+  );
 }
 
 /**

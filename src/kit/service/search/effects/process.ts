@@ -91,7 +91,10 @@ export function endedAtWork(
 ): Proof {
   if (point.at === 'idle') {
     const busy = `a signal to an idle ${service.group}, which always had a message in hand`;
-    return wasBusy ? proved('the process ended', [busy]) : proved('it had nothing in hand');
+    if (wasBusy) return proved('the process ended', [busy]);
+    return proved(
+      point.delay ? `its last message was ${point.delay} or more ago` : 'it had nothing in hand',
+    );
   }
   // It may be the first message of this instance, so all instances count.
   const isFinish = (each: TimedStep): boolean =>

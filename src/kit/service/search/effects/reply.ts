@@ -18,7 +18,10 @@ export function loseReply({ service, parts }: Injection): Promise<Observed> {
  */
 export function askedAgain(_: Observed, { service, step, parts }: Injection): Proof {
   const own = parts.traffic.steps.filter(
-    (each) => each.service === service.name && each.label === step!.label,
+    (each) =>
+      each.service === service.name &&
+      each.label === step!.label &&
+      each.headersDigest === step!.headersDigest,
   );
   const lostAt = own.findIndex(({ kind, isLost }) => kind === 'reply' && isLost);
   const isAgain = own.some(({ kind, isLost }, at) => at > lostAt && kind === 'request' && !isLost);

@@ -3,6 +3,7 @@ import { createPrng } from '../../../../../src/base/prng.js';
 import type { TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
 import { attemptsAt, lastResort } from '../../../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../../../src/kit/service/search/baseline.js';
+import { repliesInParts } from '../../../../../src/kit/service/search/blind-spots.js';
 import { Coverage } from '../../../../../src/kit/service/search/coverage.js';
 import type {
   FaultPoint,
@@ -40,6 +41,7 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
     sentSingly: 0,
     sends: messages.map(({ subject }) => subject),
     slowestHandlerMs: 0,
+    quietMs: 300,
     elapsedMs: 0,
     isOpaque: false,
     isCut: false,
@@ -98,6 +100,60 @@ it('random kills fall into both halves of the handler of each kind, for drawn se
 it('the first of the messages that queue gets kills too, since all handlers may have begun with it', () => {
   const points = pointsOf(baselineOf(work([150, 150], 'serial', () => 0)), 'randomKill');
   expect(points.filter(({ at, nth }) => at === undefined && nth === 1)).toHaveLength(5);
+});
+
+it.each([
+  ['side by side', 402, true],
+  ['in turn', 800, false],
+])('where other handlers run %s, kills aim at the wait of a kind: %i, %s', (_, secondMs, has) => {
+  const messages = [
+    { subject: 'in.order', receivedMs: 0, ackedMs: 400 },
+    { subject: 'in.order', receivedMs: 2, ackedMs: secondMs },
+    { subject: 'in.order', receivedMs: 1_000, ackedMs: 1_400 },
+    { subject: 'in.refund', receivedMs: 1_002, ackedMs: 1_860 },
+  ];
+  const own = pointsOf(baselineOf(messages), 'randomKill').filter(
+    ({ subject }) => subject === 'in.refund',
+  );
+  expect(own.some(({ at, delay }) => at === undefined && parseInt(delay!) < 215)).toBe(has);
+});
+
+it.each([
+  ['ack', undefined],
+  [null, '300ms'],
+] as const)('a service whose messages end with %s is idle after %s', (end, delay) => {
+  const messages = work([20, 20], 'serial').map((each) => ({
+    ...each,
+    ...(end === null && { end }),
+  }));
+  const idle = pointsOf(baselineOf(messages), 'sigterm').filter(({ at }) => at === 'idle');
+  expect(new Set(idle.map((point) => point.delay))).toEqual(new Set([delay]));
+});
+
+it('the first, the last and another of the replies to a request get points', () => {
+  const steps = [0, 1, 2, 3, 4].flatMap((nth): TimedStep[] => {
+    const atMs = 100 * nth;
+    const own = { service: 'shop', label: `m${nth}`, subject: 'job', subscription: 'job', atMs };
+    const reply = { ...own, kind: 'reply', isLost: false } as const;
+    const handling = { receivedMs: atMs, workMs: 0 };
+    return [{ ...reply, kind: 'request' }, { ...reply, handling }, { ...reply }, { ...reply }];
+  });
+  const baseline = baselineOf([], { steps });
+  const places = pointsOf(baseline, 'loseReply').map(({ nth }) => nth! % 3);
+  expect(new Set(places)).toEqual(new Set([1, 2, 0]));
+  expect(repliesInParts(baseline)).toEqual(['a signal between the replies to one request on job']);
+});
+
+it.each([
+  ['in.order', 0],
+  ['in.refund', 1],
+])('one instance publishes for in.order, and another there for %s', (other, length) => {
+  const steps = ['in.order', other].flatMap((subject, at) => {
+    const own = stepsOf([{ subject, receivedMs: 0, ackedMs: 9 }], `shop ${at}`);
+    const publish = { service: `shop ${at}`, label: 'x', subject: 'out', atMs: 5, isLost: false };
+    return own.toSpliced(1, 0, { ...publish, kind: 'publish' });
+  });
+  expect(mixedPublishes(baselineOf([], { steps }))).toHaveLength(length);
 });
 
 it('a quick handler gets one signal, also if messages queue up behind a slow first one', () => {
