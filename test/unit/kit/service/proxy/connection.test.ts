@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
 import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+import { getsIds } from '../../../../../src/kit/service/search/time-limits.js';
 
 const USER = { user: 't1', pass: 'secret' };
 const PUBLISH_ACK = '{"stream":"S","seq":4}';
@@ -141,6 +142,18 @@ describe('a client connection', () => {
     client.back.write(frame('MSG _INBOX.1 1', PUBLISH_ACK));
     expect(traffic.stream('S').messages.map((message) => message.text)).toEqual(stored);
   });
+});
+
+it.each([
+  ['Nats-Msg-Id', true],
+  ['Other', false],
+])('a stream gets ids through a mapped subject with the header %s: %s', (name, does) => {
+  const traffic = new Traffic();
+  const client = open(traffic);
+  const headers = `NATS/1.0\r\n${name}: a\r\n\r\n`;
+  client.there.write(frame(`HPUB mapped _INBOX.1 ${headers.length}`, headers));
+  client.back.write(frame('MSG _INBOX.1 1', PUBLISH_ACK));
+  expect(getsIds('S', ['orders'], traffic)).toBe(does);
 });
 
 it('a reply counts for the service that sends it, whoever has received the request', () => {
