@@ -193,7 +193,7 @@ export class Runner {
     for (const { watch, untested } of tailed)
       if (!watch.order.hasJudged(disturbances)) untested.push(TAIL_ORDER);
     for (const { clients: own, untested } of streams.values())
-      untested.push(...own.flatMap((client) => client.untested ?? []));
+      for (const client of own) pushAll(untested, client.untested ?? []);
     this.streams = withCoverage(results, plan, this.faults);
     const hasStalled = results.some(({ symptoms }) =>
       symptoms.some(({ verdict }) => verdict === 'stalled'),

@@ -57,8 +57,10 @@ export class Exchanges {
 
   /** The longest `pause` among the requests to the same dependency that began like this one. */
   pauseMsOf({ dependency, bytes }: Exchange): number {
-    const pauses = this.all.flatMap((each) => (each.dependency === dependency && each.pause) || []);
-    return maxOf([0, ...pauses.flatMap((pause) => (isNear(pause.bytes, bytes) ? pause.ms : []))]);
+    const pauses = this.all.flatMap(({ dependency: own, pause }) =>
+      own === dependency && pause !== undefined && isNear(pause.bytes, bytes) ? pause.ms : [],
+    );
+    return maxOf([0, ...pauses]);
   }
 
   /** Returns whether this part passes. */

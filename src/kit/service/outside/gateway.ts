@@ -82,7 +82,7 @@ async function forward(
   const { method = 'GET', url: path = '/' } = asked;
   const step = {
     ...stepOf(method, path, given.body),
-    headersDigest: digestOf(...asked.rawHeaders),
+    headersDigest: digestOf(asked.rawHeaders.join('\n')),
   };
   const length = given.body.length > 0 && asked.headers['content-length'] === undefined;
   const headers = [

@@ -9,7 +9,9 @@ it.each([
   [3, [1], false],
   [-1, [1], false],
 ])('with %d of a subject, %j of 1, 3 and 4 were pushed out: %s', (limit, seqs, is) => {
-  const messages = [...'abaa'].map((subject, at) => ({ subject, seq: at + 1 }) as Published);
+  const messages = ['a', 'b', 'a', 'a'].map(
+    (subject, at) => ({ subject, seq: at + 1 }) as Published,
+  );
   const context = {
     configs: () => [{ max_msgs_per_subject: limit }],
     ledger: { messages },
