@@ -4,6 +4,9 @@
  * count. It has a limit, because a long poll or a busy loop never ends.
  */
 
+/** The default of `settled()`. */
+export const QUIET_MS = 300;
+
 export interface QuietOptions {
   readonly quietMs: number;
   /** The most time that does not count. */

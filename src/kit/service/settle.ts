@@ -12,7 +12,7 @@ import type { Consumer, DrainOptions } from './consumer.js';
 import { feedsCopy, lookAtCopies } from './copies.js';
 import { Heartbeats } from './heartbeats.js';
 import type { Traffic } from './proxy/traffic.js';
-import { Quiet } from './quiet.js';
+import { Quiet, QUIET_MS } from './quiet.js';
 import { DEFAULT_ACK_WAIT_MS } from './records.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
@@ -52,13 +52,13 @@ const PATTERN = /^([^\s.>]+\.)*([^\s.>]+|>)$/;
 /** @internal */
 export async function settle(test: Settling, options: SettleOptions): Promise<void> {
   checkKeys('settled', options, ['within', 'quiet', 'ignore', 'heartbeats', 'unacknowledged']);
-  const { quiet = '300ms', ignore = [], heartbeats = [], unacknowledged } = options;
+  const { quiet = `${QUIET_MS}ms`, ignore = [], heartbeats = [], unacknowledged } = options;
   checkWord('settled: unacknowledged', unacknowledged, 'allowed');
   checkTexts('settled: ignore', ignore, 'the name of a consumer');
   checkTexts('settled: heartbeats', heartbeats, "a subject such as 'status.>'", PATTERN);
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
   const { client, traffic, patience, faultMs, defaultWithin } = test.parts;
-  traffic.quietMs = Math.max(traffic.quietMs, quietMs);
+  traffic.quietMs = Math.max(traffic.quietMs ?? 0, quietMs);
   const within = options.within ?? defaultWithin();
   const withinMs = parsePositiveDuration('within', within);
   const inHandMsMax = Math.min(DEFAULT_ACK_WAIT_MS, withinMs / 2);

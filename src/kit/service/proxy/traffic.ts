@@ -99,8 +99,8 @@ export class Traffic {
   readonly subjectsWithIds = new Map<string, true>();
   /** The streams that have confirmed such a message. A server may have mapped its subject. */
   readonly streamsWithIds = new Set<string>();
-  /** The longest `quiet` of the test's calls of `settled()`. */
-  quietMs = 0;
+  /** The longest `quiet` of the test's calls of `settled()`; null: it made none. */
+  quietMs: number | null = null;
   /** The test's own messages since its first service started, and those that were not in a list. */
   sentByTest = 0;
   sentSingly = 0;

@@ -25,6 +25,7 @@ export function checkPoint(point: FaultPoint): void {
     ...NAMES,
     'nth',
     'delay',
+    'quiet',
     'hold',
     'exchange',
     'server',
@@ -39,6 +40,11 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
+  if (point.quiet !== undefined) {
+    parsePositiveDuration('arm: quiet', point.quiet);
+    if (fault !== 'sigterm' || at !== 'idle')
+      throw ruleError('arm', "quiet needs fault: 'sigterm' and at: 'idle'");
+  }
   for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');

@@ -18,6 +18,7 @@ import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutsideHandlers, isSlowToHeal, type SearchFault } from './faults.js';
 import { Gate } from './gate.js';
 import { Help } from './help.js';
+import { untilFetched, untilPulling, untilSilent } from './idleness.js';
 import {
   missed,
   siblingsOf,
@@ -27,7 +28,6 @@ import {
   type Proof,
 } from './injection.js';
 import { LagMeter } from './lag.js';
-import { untilPulling } from './open-pulls.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
 import { isDurableIn } from './sites.js';
@@ -243,7 +243,7 @@ export class ArmedFault {
     const { hold } = this.#point;
     const isHeld = hold !== 0 && (position === 'last' || number >= (hold ?? Infinity));
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
-    else if (isHeld) await this.#trigger.untilIdle(watched, IDLE_MS);
+    else if (isHeld) await this.#untilPoint(watched);
     // Any other message is sent during the fault.
     if (isHeld || (position === 'single' && hold === undefined)) {
       await this.#gate.pass(
@@ -291,6 +291,7 @@ export class ArmedFault {
       const triggeredMs = Date.now();
       const message =
         this.#fault.frame === null && exchange === null ? await this.#delay(service, step) : null;
+      const unmet = this.#needsIdleness ? await this.#untilIdle(service) : [];
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
       const handOver = alone && this.#sharesTheRest ? () => this.#handOver(on) : null;
@@ -312,7 +313,10 @@ export class ArmedFault {
         .inject(on)
         .finally(() => (this.#span.toMs = Date.now()));
       const left = { steps: sameInstance ? this.circumstances.inHand : [], endedMs };
-      this.#proof = () => cameBack(proof(), left, on);
+      this.#proof = () => {
+        const own = cameBack(proof(), left, on);
+        return { ...own, notTested: [...own.notTested, ...unmet] };
+      };
       if (this.#help.needsRedeliveryFirst)
         await poll(
           FOR_THE_REDELIVERY,
@@ -366,17 +370,44 @@ export class ArmedFault {
     await workAlone?.();
   }
 
-  /** Waits for the point's delay, and until an idle service pulls. Returns the message of the step, if the service has to finish it. */
-  async #delay(service: Service, step: Step | null): Promise<Unfinished | null> {
+  /** A signal can also do harm right after a message, so it waits only with `quiet`. */
+  get #needsIdleness(): boolean {
+    const { hits } = this.#fault;
+    const waits = hits === 'process' ? this.#point.quiet !== undefined : hits !== 'dependency';
+    return this.#trigger.kind === 'idle' && waits;
+  }
+
+  /** Returns what the fault then leaves untested. */
+  async #untilIdle(service: Service): Promise<string[]> {
+    const { services, parts } = this.#target;
+    const { fault, quiet } = this.#point;
+    const instances = [service, ...siblingsOf(service, services)];
+    const isSilent =
+      quiet === undefined ||
+      (await untilSilent(instances, parts, parsePositiveDuration('quiet', quiet)));
+    const isPulling = await untilPulling(instances, parts);
+    return [
+      ...(isSilent ? [] : [`${fault} while ${service.group} is silent`]),
+      ...(isPulling ? [] : [`a fault while each pull request of ${service.group} waits`]),
+    ];
+  }
+
+  /** The point of a slow reader has yet to come while its consumers have messages for it. */
+  async #untilPoint(watched: readonly Service[]): Promise<void> {
+    await this.#trigger.untilIdle(watched, IDLE_MS);
+    if (this.#trigger.kind !== 'idle' || this.isReached) return;
+    await untilFetched(watched, this.#target.parts, () => this.isReached);
+    await this.#trigger.untilIdle(watched, IDLE_MS);
+  }
+
+  /** Waits for the point's delay. Returns the message of the step, if the service has to finish it. */
+  async #delay({ proxies }: Service, step: Step | null): Promise<Unfinished | null> {
     const delayMs = parsePositiveDuration('delay', this.#point.delay ?? '1ms');
     const waiting = passes(delayMs, this.#target.parts.signal);
     // A delivery is in hand once its frame has passed.
     await Promise.resolve();
-    const message = step && service.proxies.observer.process.inHand.find(step);
+    const message = step && proxies.observer.process.inHand.find(step);
     await waiting;
-    const { services, parts } = this.#target;
-    if (this.#trigger.kind === 'idle')
-      await untilPulling([service, ...siblingsOf(service, services)], parts);
     return message;
   }
 

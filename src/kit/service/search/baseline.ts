@@ -7,6 +7,7 @@ import type { NatsFixture } from '../nats-fixture.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { isAdvisory } from '../proxy/subjects.js';
 import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
+import { QUIET_MS } from '../quiet.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
 import { silentSourcesOf } from './silent-sources.js';
@@ -131,12 +132,13 @@ export async function observeBaseline({
       }),
     };
   });
-  const { sentByTest, sentSingly, sends, quietMs, isOpaque, steps } = traffic;
+  const { sentByTest, sentSingly, sends, isOpaque, steps } = traffic;
   const handlersMs = steps.map(({ handling, atMs }) =>
     handling === undefined ? 0 : (handling.workMs ?? atMs - handling.receivedMs),
   );
   return {
-    ...{ services, sentByTest, sentSingly, sends, quietMs, elapsedMs, isOpaque },
+    ...{ services, sentByTest, sentSingly, sends, elapsedMs, isOpaque },
+    quietMs: traffic.quietMs ?? QUIET_MS,
     paced: null,
     servers: servers.length,
     dependencies: outside.dependencies.map(({ name }) => name),

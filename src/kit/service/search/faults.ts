@@ -249,7 +249,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: idle.afterQuiet(
+    points: idle.alsoAfterQuiet(
       idle.alsoBeforeEachKind(
         alsoAmidMessages(idle.alsoWhenIdle(inHandlers(FROM_THE_START), idle.earlyAndAfterEachKind)),
       ),

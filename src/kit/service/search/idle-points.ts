@@ -1,6 +1,5 @@
 /** The points at which a service has finished all that it has received. */
 import { maxOf, minOf } from '../../../base/collections.js';
-import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
@@ -47,21 +46,23 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   return [early, ...(number > early.nth ? [idleBefore(number + 1, service, baseline)] : [])];
 };
 
-/** Where no ack or reply shows the end of a handler, a service is idle only after the test's own `quiet`. */
-export function afterQuiet(find: PointFinder): PointFinder {
+/** The other idle points come right after a message, when a service may still work or pause. */
+export function alsoAfterQuiet(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
+    if ('cause' in goals) return goals;
     const { services, quietMs } = setting.baseline;
-    if ('cause' in goals || quietMs === 0) return goals;
-    const unseen = services.filter(({ steps }) => {
-      const ending = new Set(steps.filter(({ handling }) => handling).map(sourceKey));
-      return inputsIn(steps).some((step) => !ending.has(sourceKey(step)));
+    const idle = goals
+      .flatMap(({ points }) => points)
+      .filter(({ at, amidMessages }) => at === 'idle' && amidMessages !== true);
+    const latest = services.flatMap(({ name }) => {
+      const own = idle.filter(({ service }) => service === name);
+      return own.toSorted((one, other) => one.nth! - other.nth!).slice(-1);
     });
-    const delayed = (point: Point): Point =>
-      point.at === 'idle' && unseen.some(({ name }) => name === point.service)
-        ? { ...point, delay: `${quietMs}ms` }
-        : point;
-    return goals.map((goal) => ({ ...goal, points: goal.points.map(delayed) }));
+    return [
+      ...goals,
+      ...latest.map((point) => ({ points: [{ ...point, quiet: `${quietMs}ms` }] })),
+    ];
   };
 }
 

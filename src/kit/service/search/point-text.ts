@@ -38,6 +38,7 @@ export function pointText(point: FaultPoint): string {
     other,
     RESPONSES[point.response ?? 'noResponders'],
     server && `${server} server`,
+    point.quiet && `quiet for ${point.quiet}`,
     point.amidMessages === true && 'amid messages',
     point.sameInstance === true && 'same instance',
     point.dueAtStart === true && 'due at its start',

@@ -4,7 +4,7 @@ import { LockstepError } from '../../../../base/errors.js';
 import { duration } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import type { Unfinished } from '../../proxy/in-hand.js';
-import { INPUTS, type TimedStep } from '../../proxy/traffic.js';
+import type { TimedStep } from '../../proxy/traffic.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 import { cameAgain } from './redelivery.js';
 
@@ -91,10 +91,9 @@ export function endedAtWork(
 ): Proof {
   if (point.at === 'idle') {
     const busy = `a signal to an idle ${service.group}, which always had a message in hand`;
-    if (wasBusy) return proved('the process ended', [busy]);
-    return proved(
-      point.delay ? `its last message was ${point.delay} or more ago` : 'it had nothing in hand',
-    );
+    return wasBusy
+      ? proved('the process ended', [busy])
+      : proved('no message awaited its ack or reply');
   }
   // It may be the first message of this instance, so all instances count.
   const isFinish = (each: TimedStep): boolean =>
@@ -102,7 +101,8 @@ export function endedAtWork(
     each.stream === step?.stream &&
     (step?.stream === undefined || each.consumer === step.consumer) &&
     each.subscription === step?.subscription;
-  if (step === null || !INPUTS.includes(step.kind) || !parts.traffic.steps.some(isFinish)) {
+  const hasEnd = step?.kind === 'delivery' || step?.kind === 'request';
+  if (!hasEnd || !parts.traffic.steps.some(isFinish)) {
     const unseen = `a signal in a handler of ${service.group} whose end no ack or reply shows`;
     return proved('the process ended', [unseen]);
   }

@@ -21,3 +21,12 @@ it.each([
   expect(() => checkPoint({ ...fitting, [flag]: true })).not.toThrow();
   expect(() => checkPoint({ ...other, [flag]: true })).toThrow(flag);
 });
+
+it.each([{ fault: 'randomKill' }, { at: 'work' }, { quiet: 'long' }])(
+  'quiet is refused with %o',
+  (change) => {
+    const point = { fault: 'sigterm', at: 'idle', quiet: '1s' } as const;
+    expect(() => checkPoint(point)).not.toThrow();
+    expect(() => checkPoint({ ...point, ...change } as never)).toThrow('quiet');
+  },
+);

@@ -118,16 +118,10 @@ it.each([
   expect(own.some(({ at, delay }) => at === undefined && parseInt(delay!) < 215)).toBe(has);
 });
 
-it.each([
-  ['ack', undefined],
-  [null, '300ms'],
-] as const)('a service whose messages end with %s is idle after %s', (end, delay) => {
-  const messages = work([20, 20], 'serial').map((each) => ({
-    ...each,
-    ...(end === null && { end }),
-  }));
-  const idle = pointsOf(baselineOf(messages), 'sigterm').filter(({ at }) => at === 'idle');
-  expect(new Set(idle.map((point) => point.delay))).toEqual(new Set([delay]));
+it('one more idle SIGTERM waits for the quiet of the test, after each kind has had a message', () => {
+  const baseline = { ...baselineOf(work([20, 20], 'serial')), quietMs: 600 };
+  const quiet = pointsOf(baseline, 'sigterm').filter((point) => point.quiet !== undefined);
+  expect(quiet).toMatchObject([{ at: 'idle', nth: 6, quiet: '600ms' }]);
 });
 
 it('the first, the last and another of the replies to a request get points', () => {
@@ -765,12 +759,12 @@ it('a message of a rare kind is the first after a start', () => {
   const down = pointsOf(baselineOf(messages), 'sigterm').filter(
     ({ at, amidMessages }) => at === 'idle' && amidMessages !== true,
   );
-  expect(down.map(({ hold }) => hold)).toEqual([4, 7, 6]);
+  expect(down.map(({ hold }) => hold)).toEqual([4, 7, 6, 7]);
 });
 
 it('an idle service gets SIGTERM early and after each kind, with and without messages', () => {
   const points = pointsOf(baselineOf(work([20, 20], 'serial')), 'sigterm');
-  const idle = points.filter(({ at }) => at === 'idle');
+  const idle = points.filter(({ at, quiet }) => at === 'idle' && quiet === undefined);
   expect(idle.map(({ nth, hold, amidMessages = false }) => [nth, hold, amidMessages])).toEqual([
     [3, 4, false],
     [6, 7, false],
