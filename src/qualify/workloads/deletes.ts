@@ -3,6 +3,7 @@
  * servers confirm as removed stays so on every replica, and nothing else goes. An unanswered
  * request may have happened or not, but alike on every replica.
  */
+import { getOrInsert } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
@@ -56,11 +57,15 @@ class Deletes implements Client {
   readonly #unfound = new Set<number>();
   /** The messages that the stream held at its first reading. Null until then. */
   #read: Seen['held'] | null = null;
-  /** The steps that have succeeded after the faults. Each takes the next subject. */
+  /** The steps that have succeeded after the faults. Each purges the next subject. */
   #rounds = 0;
   /** A purge beyond this sequence would hide how the delete of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
+  /** A purge of all subjects beyond this sequence would hide how that of one subject went. */
+  #oldestPurged = Infinity;
+  /** A purge of this subject would hide how that of all went. */
+  #spared: string | null = null;
 
   constructor(context: Context) {
     this.#context = context;
@@ -173,7 +178,7 @@ class Deletes implements Client {
 
   /** After the faults, every kind of request that the stream allows has to succeed. */
   async #removeEach(known: readonly Published[]): Promise<string | null> {
-    const { publisher, subjectOf } = this.#context;
+    const { publisher } = this.#context;
     for (const erases of this.#allows('deny_delete') ? [false, true] : []) {
       // With a limit, only the newest message is sure to be there.
       const newest = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
@@ -186,19 +191,29 @@ class Deletes implements Client {
       await this.#delete(kept().at(-2) ?? known[0]!, false);
       await this.#deleteOld(kept());
     }
-    const subjects = [...new Set(known.map(subjectOf))];
-    const next = subjects[this.#rounds % subjects.length]!;
-    for (const subject of this.#allows('deny_purge') ? [next, null] : []) {
-      const own = kept().filter(
-        (each) =>
-          each.seq! <= this.#oldestDeleted && (subject === null || subjectOf(each) === subject),
-      );
-      // It would also remove what an earlier purge has left, so a reading has to come first.
-      const below = this.#read === null ? undefined : own[PURGED_AT_END];
-      await this.#purge((below ?? known[0]!).seq!, subject);
-    }
+    if (this.#allows('deny_purge')) await this.#purgeEach(known, kept);
     this.#rounds++;
     return null;
+  }
+
+  /** Purges all subjects, and then one. Either would also remove what an earlier purge has left, so only after a reading does it remove any. */
+  async #purgeEach(known: readonly Published[], kept: () => Published[]): Promise<void> {
+    const { subjectOf } = this.#context;
+    const upTo = (last: number): Published[] =>
+      this.#read === null ? [] : kept().filter(({ seq }) => seq! <= last);
+    const oldest = upTo(Math.min(this.#oldestDeleted, this.#oldestPurged));
+    if (oldest.length > PURGED_AT_END) this.#spared ??= subjectOf(oldest[0]!);
+    await this.#purge((oldest[PURGED_AT_END] ?? known[0]!).seq!, null);
+    const bySubject = new Map<string | null, Published[]>();
+    for (const each of upTo(this.#oldestDeleted))
+      getOrInsert(bySubject, subjectOf(each), () => []).push(each);
+    const busy = [...bySubject.values()].filter(({ length }) => length > PURGED_AT_END);
+    const others = busy.filter(([first]) => subjectOf(first!) !== this.#spared);
+    const turns = others.length > 0 ? others : busy;
+    const own = turns[this.#rounds % turns.length] ?? [];
+    this.#oldestPurged = Math.min(this.#oldestPurged, own[0]?.seq ?? Infinity);
+    const subject = subjectOf(own[0] ?? known[this.#rounds % known.length]!);
+    await this.#purge((own[PURGED_AT_END] ?? known[0]!).seq!, subject);
   }
 
   /** Deletes or erases a message from before the end of the faults, once a reading has shown it. */

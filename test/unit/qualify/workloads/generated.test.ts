@@ -29,6 +29,8 @@ type Clients = Omit<ListedStream, 'config'> & {
   readonly restarts?: boolean;
   /** The messages of the load in each round. */
   readonly perRound?: number;
+  /** The steps of each workload between the two readings. */
+  readonly series?: number;
 };
 
 afterEach(() => vi.restoreAllMocks());
@@ -45,7 +47,7 @@ async function run(
   // No look at the servers is shared with a later one.
   vi.spyOn(performance, 'now').mockImplementation(() => (lookedMs += 1_000));
   const config = { name: 'S', subjects: ['s.*'], ...ALLOWED, ...clients.config };
-  const { pauseMs = 0, restarts = false, perRound = 1, ...listed } = clients;
+  const { pauseMs = 0, restarts = false, perRound = 1, series = 1, ...listed } = clients;
   const streams = [{ ...listed, config }];
   const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
   const prng = createPrng(seed);
@@ -108,7 +110,8 @@ async function run(
     return await symptomsOf(stream, model, disturbances);
   };
   const symptoms = [...inspected.flatMap((each) => each?.symptom ?? []), ...(await read())];
-  for (const { load } of stream.workloads.values()) failures.push((await load?.step()) ?? null);
+  for (const { load } of stream.workloads.values())
+    for (let left = series; left > 0; left--) failures.push((await load?.step()) ?? null);
   symptoms.push(...(await read()));
   if (failures.some((text) => text?.includes(REFUSAL))) symptoms.push('unavailable');
   onEnd?.(stream);
@@ -156,6 +159,7 @@ async function symptomsOf(
   ];
 }
 
+const LATE_PURGES: Clients = { workloads: ['deletes'], perRound: 8, pauseMs: 1_000, series: 20 };
 const BUGS: [bug: string, symptom: string, Clients][] = [
   ['skips a message', 'undelivered', { consumers: [PUSH] }],
   ['skips a message', 'skipped', { config: { max_msgs: 16 }, consumers: [PUSH], pauseMs: 1_000 }],
@@ -204,6 +208,8 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     { config: { max_msgs: 3 }, workloads: ['messageIds'], pauseMs: 1 },
   ],
   ['refuses purges', 'unavailable', { workloads: ['deletes'] }],
+  ['ignores late purges of all subjects', 'revived', LATE_PURGES],
+  ['ignores late purges of one subject', 'revived', LATE_PURGES],
   ['expires early', 'lost', { workloads: ['timeToLive'] }],
   ['keeps what is spent', 'lingering', { workloads: ['timeToLive'] }],
   ['stores incomplete batches', 'torn', { workloads: ['batches'] }],

@@ -192,6 +192,8 @@ export class Model {
     if (this.#has('refuses purges') || (length > 1 && this.#has('purges one message at most')))
       return Promise.reject(new LockstepError('timeout', REFUSAL));
     return this.#ask(() => {
+      const kind = filter === undefined ? 'all subjects' : 'one subject';
+      if (this.#overSeq < Infinity && this.#has(`ignores late purges of ${kind}`)) return;
       if (this.isLossy && filter === undefined && this.#has('forgets a purge in a fault')) return;
       for (const { seq, subject } of this.messages.values())
         if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
