@@ -5,7 +5,7 @@ import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
 import { discardsOld } from '../verify/retention.js';
-import { factsOfConfig, limitOf } from './config.js';
+import { factsOfConfig, isQueue, limitOf } from './config.js';
 import { heldSince } from './excess.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
@@ -79,11 +79,11 @@ export class Leftovers {
     const { clients, origin, ownsMarkers } = this.#stream;
     const isSpending = clients.some((each) => 'isSpent' in each);
     if (!isSpending && !ownsMarkers) return this.#orphans();
-    if (!isSpending && origin !== null)
-      return together([(await this.#kept()) ?? (await this.#keptMarkers()), this.#orphans()]);
-    return (
-      (await this.#overdue()) ?? together([await this.#kept(), this.#uneven(), this.#orphans()])
-    );
+    const overdue = await this.#overdue();
+    if (overdue !== null) return overdue;
+    const kept = (await this.#kept()) ?? (await this.#keptByReplicas());
+    // The replicas of a copy may differ in their counts.
+    return together([kept, origin === null ? this.#uneven() : null, this.#orphans()]);
   }
 
   #spentIn(held: Copy['held']): number[] {
@@ -148,15 +148,25 @@ export class Leftovers {
     return { symptom: 'lingering', amount, parts: [SPENT], text };
   }
 
-  /** The replicas of a copy may differ in their counts, so each one is read. */
-  async #keptMarkers(): Promise<Obstacle | null> {
+  /** Equal counts can hide what a follower keeps, so each replica is read. That of a queue cannot be. */
+  async #keptByReplicas(): Promise<Obstacle | null> {
     const { servers, read } = this.#options;
-    return await onEach(this.#spent.length === 0 ? [] : servers, async (server) => {
-      const markers = new Map<number, string>();
-      await read(server, { first: this.#spent[0]!, last: this.#spent.at(-1)! }, markers);
-      const { length: amount } = this.#spent.filter((seq) => markers.has(seq));
-      const text = `${server} keeps ${counted(amount, 'delete marker')} beyond its time`;
-      return { symptom: 'lingering', amount, parts: ['markers'], text };
+    return await onEach(isQueue(this.#stream.config) ? [] : servers, async (server) => {
+      const own = this.#seen.copies.find((copy) => copy.server === server);
+      const seqs = [...new Set([...this.#spent, ...this.#spentIn(own?.held ?? new Map())])];
+      const [range, markers] = [
+        { first: minOf(seqs), last: maxOf(seqs) },
+        new Map<number, string>(),
+      ];
+      const held = seqs.length === 0 ? new Map() : await read(server, range, markers);
+      const messages = this.#spentIn(held).filter((seq) => own?.held.has(seq));
+      const { length: marked } = this.#spent.filter((seq) => markers.has(seq));
+      const [amount, what, part] =
+        marked > 0
+          ? [marked, 'delete marker', 'markers']
+          : [messages.length, 'message', 'replicas'];
+      const text = `${server} keeps ${counted(amount, what)} beyond its time`;
+      return { symptom: 'lingering', amount, parts: [part], text };
     });
   }
 

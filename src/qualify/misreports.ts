@@ -1,10 +1,11 @@
 /** Finds the answers and reports of a stream that its own messages refute. */
-import { minOf, sumOf } from '../base/collections.js';
+import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { Published, Refused } from './ledger.js';
 import type { Copy } from './losses.js';
 import { EXPECTED_REVISION } from './publisher.js';
+import type { Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
@@ -86,6 +87,16 @@ export function misnumbered(
       return `it has stored ${what}, the first as ${grouped(seq)}`;
     }),
   ];
+}
+
+/** Nothing acknowledges the messages of a stream with sources, so the reports of its replicas have to show their sequences. */
+export function startedTooLow(sightings: Sightings, firstSeq: number): Obstacle[] {
+  const filled = [...sightings.values()].flat().filter(({ messages }) => messages > 0);
+  const first = minOf(filled.map((each) => each.first));
+  if (first >= firstSeq) return [];
+  const amount = Math.min(firstSeq, maxOf(filled.map(({ last }) => last + 1))) - first;
+  const text = `it has stored ${counted(amount, 'message')} below its first_seq, the first as ${grouped(first)}`;
+  return [{ symptom: 'shifted', amount, parts: ['first_seq'], isFinal: true, text }];
 }
 
 /** What a server reported just before and after its copy was read. */

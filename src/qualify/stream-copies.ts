@@ -16,7 +16,13 @@ import type { ReadCopy } from './leftovers.js';
 import { Lookups } from './lookups.js';
 import type { Copy } from './losses.js';
 import { unevenMarkers } from './markers.js';
-import { miscount, misnumbered, misweighed, type ReportedCopy } from './misreports.js';
+import {
+  miscount,
+  misnumbered,
+  misweighed,
+  startedTooLow,
+  type ReportedCopy,
+} from './misreports.js';
 import { readCopy } from './reading.js';
 import type { Recovery } from './recovery.js';
 import { checkSources } from './sources.js';
@@ -94,7 +100,7 @@ export class StreamCopies {
         ? this.#checkSources(copies)
         : checkCopies(this.#expectationOf(this.#stream, origin?.() ?? null), copies);
     const checked = check();
-    const { origin: input, ledger, hasMarkers } = this.#stream;
+    const { origin: input, config, ledger, hasMarkers, watch } = this.#stream;
     const periods = this.#stream.periods(Date.now());
     const { last } = this.#options.monitor.furthest(this.#stream.name);
     const weights = weightsIn(this.#stream);
@@ -109,6 +115,7 @@ export class StreamCopies {
     const flaws = [
       ...(input === null ? oversized(ledger.messages, periods) : []),
       ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
+      ...(hasSources(config) ? startedTooLow(watch.sightings, firstSeq) : []),
       // A replica that has not caught up may not know the limits, and is still changing.
       ...(this.#recovery.replicas.servers === null
         ? []

@@ -120,6 +120,9 @@ export class TestedStream {
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
+  /** The subjects of its messages, and how many of each ledger that covers. */
+  readonly #subjects = new Set<string | null>();
+  readonly #listed = new Map<Ledger, number>();
   #updating: Promise<unknown> = Promise.resolve();
 
   constructor({ plan, position, origins, ...shared }: StreamOptions) {
@@ -140,7 +143,7 @@ export class TestedStream {
     const mayForget: Context['mayForget'] = (fromMs, untilMs) =>
       shared.disturbances
         .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
-        .some(({ server }) => this.watch.sightings.has(server));
+        .some((exit) => this.watch.mayHold(exit.server, exit.fromMs));
     const acknowledged = hasSources(config) ? null : this.ledger.acknowledged;
     this.places = new Places({ acknowledged, mayForget });
     this.refetchRule = () => {
@@ -329,13 +332,23 @@ export class TestedStream {
     return selection.selects(subject) ? selection.rewritten(subject) : null;
   };
 
+  /** Whether a message was sent that has this subject here. */
+  #hasSubject(subject: string): boolean {
+    for (const { ledger } of this.#inputs) {
+      for (const message of ledger.messages.slice(this.#listed.get(ledger)))
+        this.#subjects.add(this.subjectOf(message));
+      this.#listed.set(ledger, ledger.messages.length);
+    }
+    return this.#subjects.has(subject);
+  }
+
   readonly identify: Identify = (found) => {
     const { seq, timestamp, subject, payload, headers } = found;
     const [message] = this.#inputs.flatMap(({ ledger }) => ledger.identify(payload) ?? []);
     if (message === undefined) {
       const isMarker = headers.some(([name]) => name === MARKER_HEADER) && payload.length === 0;
       const isTaken = !hasSources(this.config) && this.ledger.acknowledged.has(seq);
-      if (!isMarker || !this.hasMarkers || isTaken) return null;
+      if (!isMarker || !this.hasMarkers || isTaken || !this.#hasSubject(subject)) return null;
       const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
       const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
       // A crash may give its sequence to another.

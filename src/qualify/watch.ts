@@ -56,6 +56,13 @@ export class StreamWatch implements Watched {
     return [...this.sightings.values()].flat().some(({ left }) => left !== undefined);
   }
 
+  /** Whether a server was ever seen with a copy, and not known to be outside the stream's group at this time. */
+  mayHold(server: string, atMs: number): boolean {
+    const own = this.sightings.get(server);
+    const leftMs = own?.findLast((each) => each.atMs <= atMs)?.left?.atMs ?? Infinity;
+    return own !== undefined && atMs < leftMs;
+  }
+
   /** Call it after each poll of the monitor. */
   observe(monitor: ClusterMonitor): void {
     const atMs = Date.now();

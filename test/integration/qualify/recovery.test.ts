@@ -223,6 +223,7 @@ it('the old markers of a stream with sources have to go, unless it has copied th
   const markers = { subject_delete_marker_ttl: 1e9 };
   const { stream: origin } = await afterFaults(markers);
   const { stream } = await afterFaults({ sources: [{ name: 'S' }], ...markers }, {}, { origin });
+  origin.ledger.add('S', 16, 0);
   const marker = { subject: 'S', timestamp: 0n, payload: new Uint8Array() };
   const reason = ['Nats-Marker-Reason', 'MaxAge'] as const;
   stream.identify({ ...marker, seq: 1, headers: [reason] });
@@ -694,6 +695,54 @@ it.each([
   expect(found?.symptom).toBe(symptom);
 });
 
+it.each([
+  ['n2', 'n2 keeps 1 message beyond its time'],
+  ['', undefined],
+])('replicas report the same count, and "%s" keeps a spent message', async (keeper, text) => {
+  const { stream, monitor, admin } = await afterFaults({});
+  vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map());
+  Object.assign(stream, { clients: [{ isSpent: () => true }] });
+  const [held, servers] = [new Map([[1, stream.ledger.add('S', 16, 0)]]), ['n1', 'n2']];
+  const copies = servers.map((server) => ({ server, held, upTo: Infinity }));
+  const read: ReadCopy = (server) => Promise.resolve(server === keeper ? held : new Map());
+  const leftovers = new Leftovers(
+    stream,
+    { ...NOTHING, copies },
+    { admin, monitor, servers, read },
+  );
+  expect((await leftovers.find())?.text).toBe(text);
+});
+
+it('a delete marker is a wrong message on a subject that a copy does not select', async () => {
+  const { stream: origin } = await afterFaults({ subject_delete_marker_ttl: 5e9 });
+  const mirror = { name: 'S', filter_subject: 's.a' };
+  const { stream } = await afterFaults({ mirror }, {}, { origin });
+  const subjects = ['s.a', 's.b'].map((subject) => origin.ledger.add(subject, 16, 0).subject);
+  const headers = [[MARKER_HEADER, 'MaxAge']] as const;
+  const marker = { seq: 3, timestamp: 0n, payload: Buffer.alloc(0), headers };
+  expect(subjects.map((subject) => stream.identify({ ...marker, subject }))).toEqual([
+    undefined,
+    null,
+  ]);
+});
+
+it('a server that has left the group of a stream has no copy to forget', async () => {
+  const { watch } = (await afterFaults({})).stream;
+  const report = { first: 1, last: 1, messages: 1 };
+  const left = { last: 1, atMs: 20 };
+  watch.sightings.set('n2', [
+    { ...report, atMs: 10, left },
+    { ...report, atMs: 30 },
+  ]);
+  expect([5, 15, 25, 35].map((atMs) => watch.mayHold('n2', atMs))).toEqual([
+    true,
+    true,
+    false,
+    true,
+  ]);
+  expect(watch.mayHold('n3', 15)).toBe(false);
+});
+
 it('a delete marker is a wrong message under an acknowledged sequence', async () => {
   const { stream } = await afterFaults({ subject_delete_marker_ttl: 5e9 });
   stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
@@ -709,7 +758,8 @@ it.concurrent.each([
   const { stream, recovery, admin } = await afterFaults({ subject_delete_marker_ttl: 5e9 });
   const timestamp = BigInt(Date.now() - ageMs) * 1_000_000n;
   const headers = [[MARKER_HEADER, 'MaxAge']] as const;
-  stream.identify({ seq: 1, timestamp, subject: 'S', payload: Buffer.alloc(0), headers });
+  stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
+  stream.identify({ seq: 2, timestamp, subject: 'S', payload: Buffer.alloc(0), headers });
   admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
   recovery.replicas.servers = ['n1'];
   expect((await recovery.replicas.cleanUp(NOTHING, vi.fn()))[0]?.symptom).toBe(symptom);
@@ -928,14 +978,16 @@ it.each<[Json, Json, string[]]>([
 });
 
 describe('a delete marker that was stored at 10 s', () => {
-  const mark = (stream: TestedStream, seq: number, subject: string): unknown =>
-    stream.identify({
+  const mark = (stream: TestedStream, seq: number, subject: string): unknown => {
+    stream.ledger.add(subject, 16, 0).seq = 0;
+    return stream.identify({
       seq,
       subject,
       timestamp: 10_000_000_000n,
       payload: Buffer.alloc(0),
       headers: [[MARKER_HEADER, 'MaxAge']],
     });
+  };
 
   it.each([
     [2e9, 11_750],

@@ -7,6 +7,7 @@ import {
   miscount,
   misnumbered,
   misweighed,
+  startedTooLow,
   storedRefusals,
 } from '../../../src/qualify/misreports.js';
 import { Places } from '../../../src/qualify/places.js';
@@ -98,6 +99,16 @@ it.each([
   for (const [at, seq] of seqs.entries()) ledger.acknowledge(ledger.add('a', 16, at + 1), seq);
   const amounts = misnumbered(ledger.messages, firstSeq, calmMs).map((each) => each.amount);
   expect(amounts).toEqual(amount === 0 ? [] : [amount]);
+});
+
+it.each([
+  [{ first: 100, last: 509, messages: 410 }, []],
+  [{ first: 0, last: 0, messages: 0 }, []],
+  [{ first: 1, last: 9, messages: 9 }, [9]],
+  [{ first: 1, last: 509, messages: 509 }, [99]],
+])('a stream with sources and first_seq 100 reports %j', (report, amounts) => {
+  const sightings = new Map([['n1', [{ ...report, atMs: 0 }]]]);
+  expect(startedTooLow(sightings, 100).map(({ amount }) => amount)).toEqual(amounts);
 });
 
 it('a header takes its bytes from the size of a message', () => {
