@@ -1,28 +1,35 @@
 /** Compares the delete markers of the replicas, which no ledger has. */
+import { countsBy, minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
+import { limitOf } from './config.js';
+import { removesMessages, writesMarkers } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 
-export function unevenMarkers(
-  stream: Pick<TestedStream, 'markers' | 'periods'>,
-  copies: readonly ReportedCopy[],
-): Obstacle[] {
-  // A server that writes markers allows times to live by itself.
-  const expires = (period: LimitPeriod): boolean =>
-    writesMarkers(period) || period.facts.config['allow_msg_ttl'] === true;
-  const keepsAll = !stream.periods(0).some((each) => removesMessages(each) || expires(each));
+/** A server rounds the time of a marker down to seconds, and has its own clock. */
+const LIFE_SLACK_MS = 2_000;
+
+type Stream = Pick<TestedStream, 'markers' | 'periods' | 'subjectOf'> & {
+  readonly origins: readonly Pick<TestedStream, 'ledger' | 'periods'>[];
+};
+
+export function unevenMarkers(stream: Stream, copies: readonly ReportedCopy[]): Obstacle[] {
+  const hasToStay = stayRule(stream);
   // A marker is a rollup, so only the newest one of a subject has to stay.
   const newest = new Map<string, number>();
   for (const [seq, { subject }] of stream.markers)
     newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
   const all = new Map(copies.flatMap(({ markers = [] }) => [...markers]));
-  return copies.flatMap(({ server, before, markers = new Map<number, string>() }) => {
+  return copies.flatMap((copy) => {
+    const { server, before, markers = new Map<number, string>() } = copy;
     const other = [...markers].filter(([seq, subject]) => all.get(seq) !== subject);
     const lacking = [...all].filter(
       ([seq, subject]) =>
-        keepsAll && seq <= before.last && newest.get(subject) === seq && !markers.has(seq),
+        seq <= before.last &&
+        newest.get(subject) === seq &&
+        !markers.has(seq) &&
+        hasToStay(seq, copy),
     );
     return [
       ...proven('changed', 'marker subjects', other, ([seq], amount) => {
@@ -33,4 +40,30 @@ export function unevenMarkers(
       }),
     ];
   });
+}
+
+/** Returns whether nothing can have removed the newest marker of a subject from a replica of a copy. */
+function stayRule(stream: Stream): (seq: number, copy: ReportedCopy) => boolean {
+  const { origins, markers, subjectOf } = stream;
+  if (origins.length === 0 || markers.size === 0) return () => false;
+  const periods = stream.periods(0);
+  // A server that writes markers allows times to live by itself.
+  const expires = periods.some(
+    (each) => writesMarkers(each) || each.facts.config['allow_msg_ttl'] === true,
+  );
+  const livesNs = [...periods, ...origins.flatMap((origin) => origin.periods(0))].map(({ facts }) =>
+    limitOf(facts.config, 'subject_delete_marker_ttl'),
+  );
+  const oldMs = expires ? Date.now() - minOf(livesNs) / 1e6 + LIFE_SLACK_MS : -Infinity;
+  const hasLimits = periods.some(removesMessages);
+  const sent = countsBy(
+    origins.flatMap(({ ledger }) => ledger.messages),
+    subjectOf,
+  );
+  return (seq, { after }) => {
+    const { subject, storedMs } = markers.get(seq)!;
+    // A limit removes the oldest message of the stream, or makes room for a later one of the subject.
+    const isSafe = after.messages > 0 && after.first <= seq && sent.get(subject) === 1;
+    return storedMs > oldMs && (!hasLimits || isSafe);
+  };
 }

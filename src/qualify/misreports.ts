@@ -99,10 +99,12 @@ export function startedTooLow(sightings: Sightings, firstSeq: number): Obstacle[
   return [{ symptom: 'shifted', amount, parts: ['first_seq'], isFinal: true, text }];
 }
 
+type Report = Pick<StreamState, 'first' | 'last' | 'messages'>;
+
 /** What a server reported just before and after its copy was read. */
 export interface Reports {
-  readonly before: Pick<StreamState, 'first' | 'last' | 'messages'>;
-  readonly after: Pick<StreamState, 'last' | 'messages'>;
+  readonly before: Report;
+  readonly after: Report;
 }
 
 export interface ReportedCopy extends Copy, Reports {

@@ -56,11 +56,10 @@ export class StreamWatch implements Watched {
     return [...this.sightings.values()].flat().some(({ left }) => left !== undefined);
   }
 
-  /** Whether a server was ever seen with a copy, and not known to be outside the stream's group at this time. */
+  /** Whether a server had been seen with a copy by this time, and had not left the stream's group since. */
   mayHold(server: string, atMs: number): boolean {
-    const own = this.sightings.get(server);
-    const leftMs = own?.findLast((each) => each.atMs <= atMs)?.left?.atMs ?? Infinity;
-    return own !== undefined && atMs < leftMs;
+    const latest = this.sightings.get(server)?.findLast((each) => each.atMs <= atMs);
+    return latest !== undefined && atMs < (latest.left?.atMs ?? Infinity);
   }
 
   /** Call it after each poll of the monitor. */

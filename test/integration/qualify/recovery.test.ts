@@ -726,7 +726,7 @@ it('a delete marker is a wrong message on a subject that a copy does not select'
   ]);
 });
 
-it('a server that has left the group of a stream has no copy to forget', async () => {
+it('a server outside the group of a stream has no copy to forget', async () => {
   const { watch } = (await afterFaults({})).stream;
   const report = { first: 1, last: 1, messages: 1 };
   const left = { last: 1, atMs: 20 };
@@ -734,12 +734,7 @@ it('a server that has left the group of a stream has no copy to forget', async (
     { ...report, atMs: 10, left },
     { ...report, atMs: 30 },
   ]);
-  expect([5, 15, 25, 35].map((atMs) => watch.mayHold('n2', atMs))).toEqual([
-    true,
-    true,
-    false,
-    true,
-  ]);
+  expect([5, 15, 25, 35].filter((atMs) => watch.mayHold('n2', atMs))).toEqual([15, 35]);
   expect(watch.mayHold('n3', 15)).toBe(false);
 });
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
+import { Ledger, type Published } from '../../../src/qualify/ledger.js';
 import { unevenMarkers } from '../../../src/qualify/markers.js';
 
 const ALL = { 4: 'a', 5: 'b', 6: 'a' };
@@ -10,26 +11,36 @@ it.each<[string, Record<number, string>, number, Json, string[]]>([
   ['only the newest of each subject', { 5: 'b', 6: 'a' }, 6, {}, []],
   ['those up to its last sequence', { 4: 'a', 5: 'b' }, 5, {}, []],
   ['one less', { 4: 'a', 6: 'a' }, 6, {}, ['diverged']],
-  ['one less, under a limit', { 4: 'a', 6: 'a' }, 6, { max_age: 1e9 }, []],
-  ['one less, with times to live', { 4: 'a', 6: 'a' }, 6, { allow_msg_ttl: true }, []],
+  ['one less, under a limit', { 4: 'a', 6: 'a' }, 6, { max_age: 1e9 }, ['diverged']],
+  ['none from before its first sequence', { 6: 'a' }, 6, { max_age: 1e9 }, []],
+  ['none of a busy subject', { 5: 'b' }, 6, { max_msgs_per_subject: 1 }, []],
   [
-    'one less, with markers of its own',
+    'one less, whose time is not over',
     { 4: 'a', 6: 'a' },
     6,
-    { subject_delete_marker_ttl: 1e9 },
-    [],
+    { allow_msg_ttl: true },
+    ['diverged'],
   ],
+  ['one less, whose time is over', { 4: 'a', 6: 'a' }, 6, { subject_delete_marker_ttl: 1e9 }, []],
   ['one on another subject', { ...ALL, 5: 'c' }, 6, { max_age: 1e9 }, ['changed']],
 ])('of the delete markers of another replica, one has %s', (_, own, last, config, symptoms) => {
   const copyOf = (server: string, subjects: Record<number, string>, end: number) => {
-    const before = { first: 1, last: end, messages: 0 };
+    const before = { first: Number(Object.keys(subjects)[0]), last: end, messages: 1 };
     const markers = new Map(Object.entries(subjects).map(([seq, each]) => [Number(seq), each]));
     return { server, held: new Map(), upTo: Infinity, before, after: before, markers };
   };
   const whole = copyOf('n2', ALL, 6);
+  const periodsOf = (settings: Json) => () => [
+    { facts: factsOfConfig({ name: 'M', ...settings }), fromMs: 0, untilMs: 0 },
+  ];
+  const ledger = new Ledger(0);
+  for (const subject of ['a', 'a', 'b']) ledger.add(subject, 16, 0);
+  const storedMs = Date.now();
   const stream = {
-    markers: new Map([...whole.markers].map(([seq, subject]) => [seq, { subject, storedMs: 0 }])),
-    periods: () => [{ facts: factsOfConfig({ name: 'M', ...config }), fromMs: 0, untilMs: 0 }],
+    markers: new Map([...whole.markers].map(([seq, subject]) => [seq, { subject, storedMs }])),
+    periods: periodsOf(config),
+    subjectOf: ({ subject }: Published) => subject,
+    origins: [{ ledger, periods: periodsOf({ subject_delete_marker_ttl: 3_600e9 }) }],
   };
   const found = unevenMarkers(stream, [copyOf('n1', own, last), whole]);
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
