@@ -45,7 +45,7 @@ type Activity = Traffic['lastActivity'];
 
 export class Heartbeats {
   readonly #traffic: Traffic;
-  readonly #named: readonly string[];
+  readonly #named: Iterable<string>;
   readonly #series = new Map<string, Series>();
   /** By subject. Its confirmation, and its delivery to other services, go with the last publish. */
   readonly #latest = new Map<string, Series>();
@@ -58,7 +58,7 @@ export class Heartbeats {
   #lastSeries: Series | undefined;
 
   /** @param named  subjects that the test calls heartbeats, with wildcards */
-  constructor(traffic: Traffic, named: readonly string[]) {
+  constructor(traffic: Traffic, named: Iterable<string>) {
     this.#traffic = traffic;
     this.#named = named;
   }
@@ -108,7 +108,7 @@ export class Heartbeats {
 
   #isHeartbeat(step: TimedStep): boolean {
     const { kind, subject, atMs } = step;
-    if (this.#named.some((pattern) => matches(pattern, subject))) return true;
+    if ([...this.#named].some((pattern) => matches(pattern, subject))) return true;
     if (kind === 'publish') this.#onPublish(step);
     const series = this.#latest.get(subject);
     if (series === undefined && INPUTS.includes(kind)) this.#inputs++;

@@ -34,6 +34,8 @@ export interface TestParts {
   readonly defaultWithin: () => string;
   /** For how long an armed fault has been in progress. The default time limits leave that out. */
   readonly faultMs: () => number;
+  /** The part of it in which that fault has only waited for an idle service. No limit counts that. */
+  readonly idleWaitMs: () => number;
   /** Whether an armed fault has been injected. */
   readonly isUnderFault: () => boolean;
 }

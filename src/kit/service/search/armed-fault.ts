@@ -6,6 +6,7 @@ import { parsePositiveDuration } from '../../../base/units.js';
 import { passes, poll } from '../../../io/waits.js';
 import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
+import { QUIET_MS } from '../quiet.js';
 import type { Service } from '../service.js';
 import type { Destination, Position } from '../test-parts.js';
 import { leaveAlone, shareTheRest } from './alone.js';
@@ -45,7 +46,7 @@ const AWAIT_IT = 'await nats.settled() before the checks';
 /** What a search knows of the test, and `nats.arm()` does not. */
 export interface Expected extends Pick<
   Baseline,
-  'services' | 'streams' | 'sentByTest' | 'slowestHandlerMs'
+  'services' | 'streams' | 'sentByTest' | 'slowestHandlerMs' | 'heartbeats'
 > {
   /** Of the point's exchange; null: its place alone finds it. */
   readonly shape: Shape | null;
@@ -70,6 +71,7 @@ export class ArmedFault {
   #state: 'armed' | 'injecting' | 'alone' | 'over' = 'armed';
   #injection: Promise<void> = Promise.resolve();
   #span = { fromMs: 0, toMs: 0 };
+  #idleWait = { fromMs: 0, toMs: 0 };
   #hit: Hit | null = null;
   #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
@@ -114,6 +116,7 @@ export class ArmedFault {
     traffic.earlierConsumers = steps ? new Set(steps.flatMap((each) => each.consumer ?? [])) : null;
     for (const { stream, handling } of steps ?? [])
       if (stream !== undefined && handling !== undefined) traffic.answeredStreams.add(stream);
+    for (const subject of expected?.heartbeats ?? []) traffic.heartbeats.add(subject);
     traffic.onStep = (step) => this.#onStep(step);
   }
 
@@ -144,6 +147,11 @@ export class ArmedFault {
   /** How long the fault has been in progress. */
   get lengthMs(): number {
     return Math.min(Date.now(), this.#span.toMs) - this.#span.fromMs;
+  }
+
+  /** The part of that in which it has waited for the service to be idle. */
+  get idleWaitMs(): number {
+    return Math.min(Date.now(), this.#idleWait.toMs) - this.#idleWait.fromMs;
   }
 
   /** Why the test has not settled; null: no reason. */
@@ -372,20 +380,24 @@ export class ArmedFault {
 
   /** A signal can also do harm right after a message, so it waits only with `quiet`. */
   get #needsIdleness(): boolean {
-    const { hits } = this.#fault;
-    const waits = hits === 'process' ? this.#point.quiet !== undefined : hits !== 'dependency';
-    return this.#trigger.kind === 'idle' && waits;
+    const isRightAfter = this.#fault.hits === 'process' && this.#point.quiet === undefined;
+    return this.#trigger.kind === 'idle' && !this.#trigger.needsExchange && !isRightAfter;
   }
 
   /** Returns what the fault then leaves untested. */
   async #untilIdle(service: Service): Promise<string[]> {
     const { services, parts } = this.#target;
-    const { fault, quiet } = this.#point;
+    const { fault } = this.#point;
+    // An open pull request is nothing to a dependency, but a write after the last ack is.
+    const isOutage = this.#fault.hits === 'dependency';
+    const quiet = isOutage ? `${QUIET_MS}ms` : this.#point.quiet;
     const instances = [service, ...siblingsOf(service, services)];
+    this.#idleWait = { fromMs: Date.now(), toMs: Infinity };
     const isSilent =
       quiet === undefined ||
       (await untilSilent(instances, parts, parsePositiveDuration('quiet', quiet)));
-    const isPulling = await untilPulling(instances, parts);
+    const isPulling = isOutage || (await untilPulling(instances, parts));
+    this.#idleWait.toMs = Date.now();
     return [
       ...(isSilent ? [] : [`${fault} while ${service.group} is silent`]),
       ...(isPulling ? [] : [`a fault while each pull request of ${service.group} waits`]),

@@ -60,6 +60,8 @@ export interface Baseline {
   readonly slowestHandlerMs: number;
   /** After this silence the test takes a service for done. */
   readonly quietMs: number;
+  /** The subjects that the test calls no work. */
+  readonly heartbeats: readonly string[];
   readonly elapsedMs: number;
   readonly isOpaque: boolean;
   /** Whether there were more steps than lockstep keeps. */
@@ -139,6 +141,7 @@ export async function observeBaseline({
   return {
     ...{ services, sentByTest, sentSingly, sends, elapsedMs, isOpaque },
     quietMs: traffic.quietMs ?? QUIET_MS,
+    heartbeats: [...traffic.heartbeats],
     paced: null,
     servers: servers.length,
     dependencies: outside.dependencies.map(({ name }) => name),

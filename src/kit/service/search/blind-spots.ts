@@ -1,6 +1,6 @@
 /** What a search has taken for one thing, though a service may treat it as several. */
 import { plain } from '../../../base/one-line.js';
-import { duration, listed } from '../../../base/text.js';
+import { counted, duration, listed } from '../../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/descriptions.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
@@ -41,6 +41,15 @@ export function otherInstances({ name, hasSiblings }: KnownService): string[] {
         `each receiver of a message after a fault other than a kill, and work during a start of ${name} (search with one instance too)`,
       ]
     : [];
+}
+
+/** Faults aim at the instance that has a message, so none meets a standby. */
+export function idleInstances({ name, instances, steps }: KnownService): string[] {
+  const { size: working } = new Set(inputsIn(steps).map(({ service }) => service));
+  const idle = counted(instances - working, 'instance');
+  return working === 0 || working >= instances
+    ? []
+    : [`a signal to ${idle} of ${name} without work`];
 }
 
 /** The watches and consumers that got no message, in words. */

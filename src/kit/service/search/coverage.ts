@@ -9,6 +9,7 @@ import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js'
 import {
   advisoryHandlers,
   ANYTHING_ELSE,
+  idleInstances,
   kindsMissingIn,
   mergedSites,
   missingProcess,
@@ -143,6 +144,7 @@ export class Coverage {
       ...this.#services.flatMap(advisoryHandlers),
       ...this.#services.flatMap(missingProcess),
       ...this.#services.flatMap(otherInstances),
+      ...this.#services.flatMap(idleInstances),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...unwokenRelays(this.#baseline),

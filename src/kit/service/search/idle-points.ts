@@ -52,13 +52,17 @@ export function alsoAfterQuiet(find: PointFinder): PointFinder {
     const goals = find(setting);
     if ('cause' in goals) return goals;
     const { services, quietMs } = setting.baseline;
-    const idle = goals
-      .flatMap(({ points }) => points)
-      .filter(({ at, amidMessages }) => at === 'idle' && amidMessages !== true);
-    const latest = services.flatMap(({ name }) => {
-      const own = idle.filter(({ service }) => service === name);
-      return own.toSorted((one, other) => one.nth! - other.nth!).slice(-1);
-    });
+    const idle = goals.flatMap(({ points }) => points).filter(({ at }) => at === 'idle');
+    const latest = services.flatMap(({ name }) =>
+      [false, true].flatMap((isAmid) =>
+        idle
+          .filter(
+            ({ service, amidMessages = false }) => service === name && amidMessages === isAmid,
+          )
+          .sort((one, other) => one.nth! - other.nth!)
+          .slice(-1),
+      ),
+    );
     return [
       ...goals,
       ...latest.map((point) => ({ points: [{ ...point, quiet: `${quietMs}ms` }] })),

@@ -30,7 +30,7 @@ export function untilSilent(
   { traffic, signal }: Parts,
   quietMs: number,
 ): Promise<boolean> {
-  const beats = new Heartbeats(traffic, []);
+  const beats = new Heartbeats(traffic, traffic.heartbeats);
   const silence = new Quiet({ quietMs, heldUpMsMax: HELD_UP_MS_MAX, gapMsMax: 2 * LOOK_EVERY_MS });
   const look = (): boolean => {
     const isHeldUp = instances.some((instance) => instance.isHeldUp);

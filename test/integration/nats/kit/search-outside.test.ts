@@ -125,6 +125,7 @@ onServers('the search outside NATS', () => {
           streams: [],
           sentByTest: 4,
           slowestHandlerMs: 10,
+          heartbeats: [],
           lingerMs: 0,
           shape: null,
         };

@@ -18,6 +18,8 @@ interface Outage extends Observed {
   readonly names: readonly string[];
   readonly lengthMs: number;
   readonly closed: number;
+  /** How many of them awaited a response. */
+  readonly asking: number;
   /** How many messages the service had in hand or received during it. */
   readonly messages: number;
   readonly isRefusing: boolean;
@@ -66,6 +68,7 @@ export async function takeAway(on: Injection): Promise<Outage> {
   const fromMs = timestamp();
   const instances = services.filter(({ group }) => group === service.group);
   const inHand = instances.flatMap(({ proxies }) => proxies.observer.process.inHand.steps);
+  const asking = sumOf(services, ({ proxies }) => proxies.observer.process.asking.size);
   const ends = own.map((dependency) => dependency.takeAway());
   const healed = own.map(({ name }) =>
     parts.faults.add({ fault: 'outage', on: name }, parts.traffic.lastAcked),
@@ -86,6 +89,7 @@ export async function takeAway(on: Injection): Promise<Outage> {
     names,
     lengthMs,
     closed: sumOf(absences, ({ closed }) => closed),
+    asking,
     messages: new Set([...inHand, ...received].map(({ label }) => label)).size,
     isRefusing: absences.every(({ isRefusing }) => isRefusing),
   };
@@ -112,7 +116,7 @@ export function mayOweWork(name: string, traffic: Traffic, sinceMs: number): boo
 }
 
 export function wasAway(
-  { names, lengthMs, closed, messages, isRefusing }: Outage,
+  { names, lengthMs, closed, asking, messages, isRefusing }: Outage,
   { point }: Pick<Injection, 'point'>,
 ): Proof {
   if (names.length === 0) return missed('noEffect', 'the test has no such dependency');
@@ -124,7 +128,7 @@ export function wasAway(
   const text = `${seen}, which ${counted(messages, 'message')} met`;
   // Before its first message a service need not have a connection.
   if (!isBeforeWork(point))
-    return closed > 0
+    return closed > asking
       ? { ...proved(text, [longer]), tested: [idle] }
       : proved(text, [longer, idle]);
   const first = `an outage of ${listed(names)} at the first message of ${point.service ?? 'a service'}`;

@@ -16,7 +16,7 @@ it.each([
 });
 
 it('an outage has no proof unless the port was seen to refuse', () => {
-  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages: 1, closed: 1 };
+  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages: 1, closed: 1, asking: 0 };
   const misses = [true, false].map(
     (isRefusing) =>
       wasAway({ ...outage, isRefusing }, { point: { fault: 'dependencyOutage' } }).miss,
@@ -28,8 +28,25 @@ it.each([
   [0, true],
   [1, false],
 ])('an outage before any work, which %i messages met, is named: %s', (messages, isNamed) => {
-  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, closed: 0, isRefusing: true };
+  const outage = {
+    endedMs: 0,
+    names: ['db'],
+    lengthMs: 5_000,
+    closed: 0,
+    asking: 0,
+    isRefusing: true,
+  };
   const point = { fault: 'dependencyOutage', service: 'shop', at: 'ready', hold: 2 } as const;
   const { notTested } = wasAway({ ...outage, messages }, { point });
   expect(notTested.includes('an outage of db at the first message of shop')).toBe(isNamed);
+});
+
+it.each([
+  [0, false],
+  [1, true],
+])('an outage closes a connection while %i await a response', (asking, isNamed) => {
+  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages: 1, closed: 1, asking };
+  const point = { fault: 'dependencyOutage', at: 'idle' } as const;
+  const { notTested } = wasAway({ ...outage, isRefusing: true }, { point });
+  expect(notTested.includes('an outage of db that closes an idle connection')).toBe(isNamed);
 });

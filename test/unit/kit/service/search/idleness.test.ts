@@ -61,3 +61,15 @@ it('a publish after the last message puts the silence off', async () => {
   expect([await silent, publish.mock.calls.length]).toEqual([true, 1]);
   expect(Date.now() - traffic.lastActivity.atMs).toBeGreaterThanOrEqual(299);
 });
+
+it('a heartbeat that the test has named does not', async () => {
+  const traffic = new Traffic();
+  traffic.heartbeats.add('tick');
+  let beats = 0;
+  const beat = (): boolean =>
+    traffic.pass({ service: 'a', kind: 'publish', subject: 'tick', label: `${beats++}` }, true);
+  const timer = setInterval(beat, 20);
+  const isSilent = await untilSilent([], { traffic, signal } as TestParts, 300);
+  clearInterval(timer);
+  expect(isSilent).toBe(true);
+});

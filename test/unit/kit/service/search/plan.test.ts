@@ -3,7 +3,10 @@ import { createPrng } from '../../../../../src/base/prng.js';
 import type { TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
 import { attemptsAt, lastResort } from '../../../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../../../src/kit/service/search/baseline.js';
-import { repliesInParts } from '../../../../../src/kit/service/search/blind-spots.js';
+import {
+  idleInstances,
+  repliesInParts,
+} from '../../../../../src/kit/service/search/blind-spots.js';
 import { Coverage } from '../../../../../src/kit/service/search/coverage.js';
 import type {
   FaultPoint,
@@ -42,6 +45,7 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
     sends: messages.map(({ subject }) => subject),
     slowestHandlerMs: 0,
     quietMs: 300,
+    heartbeats: [],
     elapsedMs: 0,
     isOpaque: false,
     isCut: false,
@@ -118,10 +122,21 @@ it.each([
   expect(own.some(({ at, delay }) => at === undefined && parseInt(delay!) < 215)).toBe(has);
 });
 
-it('one more idle SIGTERM waits for the quiet of the test, after each kind has had a message', () => {
+it('two more idle SIGTERMs wait for the quiet of the test, after each kind has had a message', () => {
   const baseline = { ...baselineOf(work([20, 20], 'serial')), quietMs: 600 };
   const quiet = pointsOf(baseline, 'sigterm').filter((point) => point.quiet !== undefined);
-  expect(quiet).toMatchObject([{ at: 'idle', nth: 6, quiet: '600ms' }]);
+  expect(quiet).toMatchObject([
+    { at: 'idle', nth: 6, quiet: '600ms' },
+    { nth: 6, amidMessages: true },
+  ]);
+});
+
+it.each([
+  [1, []],
+  [3, ['a signal to 2 instances of shop without work']],
+])('one of %i instances gets all messages', (instances, texts) => {
+  const { services } = baselineOf(work([20, 20], 'serial'), { instances });
+  expect(services.flatMap(idleInstances)).toEqual(texts);
 });
 
 it('the first, the last and another of the replies to a request get points', () => {
@@ -230,7 +245,7 @@ it('each source gets the first message of a shutdown', () => {
     step.subject === 'in.paid' ? { ...step, consumer: 'mail' } : step,
   );
   const points = pointsOf(baselineOf(messages, { steps }), 'sigterm');
-  expect(points.flatMap(({ amidMessages, hold }) => (amidMessages ? hold : []))).toEqual([4, 8]);
+  expect(points.flatMap(({ amidMessages, hold }) => (amidMessages ? hold : []))).toEqual([4, 8, 8]);
 });
 
 it.each<[string, (at: number) => number, boolean]>([
