@@ -65,7 +65,7 @@ export interface Client {
   readonly confirmed: number;
   /** It rises while its audit is worth waiting for. Default: `confirmed`. */
   readonly progress?: number;
-  /** What the run has given it no chance to test, for the line `not tested:`. */
+  /** What it could not test in this run, for the line `not tested:`. */
   readonly untested?: readonly string[];
   /** Its load during the faults. Afterwards one more step has to succeed, and later a series. */
   readonly load?: {

@@ -80,7 +80,7 @@ export class Passage {
   #onRequest(piece: Buffer): boolean {
     if (this.#caller === null) return true;
     const { service, dependency, process, exchanges } = this.#caller;
-    // What a handler has sent without awaiting a response, as to a sink of logs, ends with its message.
+    // Some requests get no response, such as a line of a log. Their exchange ends with their message.
     const isOver = this.#answeredMs === 0 || this.#message?.finishedMs !== null;
     const isNext = isOver && this.#message !== process.inHand.current;
     this.#message = process.inHand.current;

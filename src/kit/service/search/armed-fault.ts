@@ -388,7 +388,7 @@ export class ArmedFault {
   async #untilIdle(service: Service): Promise<string[]> {
     const { services, parts } = this.#target;
     const { fault } = this.#point;
-    // An open pull request is nothing to a dependency, but a write after the last ack is.
+    // An outage has to wait for the writes after the last ack, but not for a pull request.
     const isOutage = this.#fault.hits === 'dependency';
     const quiet = isOutage ? `${QUIET_MS}ms` : this.#point.quiet;
     const instances = [service, ...siblingsOf(service, services)];
