@@ -131,8 +131,10 @@ export class NatsFixture implements AsyncDisposable {
       },
       // With its defaults, the Java client needs up to 90 s to pull again.
       defaultWithin: () => (this.#armed?.isSlowToHeal === true ? '2m' : '60s'),
-      faultMs: () => this.#armed?.lengthMs ?? 0,
-      idleWaitMs: () => this.#armed?.idleWaitMs ?? 0,
+      pausedMsOf:
+        ({ within }) =>
+        () =>
+          (within === undefined ? this.#armed?.lengthMs : this.#armed?.idleWaitMs) ?? 0,
       isUnderFault: () => this.#armed?.isReached === true,
     };
     this.parts.waits.tell();

@@ -38,8 +38,7 @@ export async function sendRequest(
   { subject, body }: { readonly subject: string; readonly body: unknown },
   options: RequestOptions,
 ): Promise<Reply> {
-  const { client, traffic, beforeSend, requestTimeout, faultMs, idleWaitMs, waits, patience } =
-    parts;
+  const { client, traffic, beforeSend, requestTimeout, pausedMsOf, waits, patience } = parts;
   checkKeys('request', options, ['within', 'headers', 'timeout', 'retry']);
   checkSubject('request: subject', subject);
   const { headers, timeout = requestTimeout(), retry = true } = options;
@@ -68,7 +67,7 @@ export async function sendRequest(
     });
   await waits.guard(beforeSend('single', subject));
   const { within = parts.defaultWithin() } = options;
-  const pausedMs = options.within === undefined ? faultMs : idleWaitMs;
+  const pausedMs = pausedMsOf(options);
   const reply = await waits.guard(
     patience.until(`a reply on ${subject}`, { within }, () => look().catch(seenInError), {
       pausedMs,

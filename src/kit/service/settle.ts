@@ -57,7 +57,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
   checkTexts('settled: ignore', ignore, 'the name of a consumer');
   checkTexts('settled: heartbeats', heartbeats, "a subject such as 'status.>'", PATTERN);
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
-  const { client, traffic, patience, faultMs, idleWaitMs, defaultWithin } = test.parts;
+  const { client, traffic, patience, pausedMsOf, defaultWithin } = test.parts;
   traffic.quietMs = Math.max(traffic.quietMs ?? 0, quietMs);
   for (const subject of heartbeats) traffic.heartbeats.add(subject);
   const within = options.within ?? defaultWithin();
@@ -92,7 +92,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     const found = await lookAtConsumers(test, options, inHandMsMax).catch(seenInError);
     return beats.lastWork() === activity && test.busyWith() === null ? found : active;
   };
-  const pausedMs = options.within === undefined ? faultMs : idleWaitMs;
+  const pausedMs = pausedMsOf(options);
   await patience.until('everything to settle', { within }, look, {
     everyMs: LOOK_EVERY_MS,
     pausedMs,

@@ -1,5 +1,6 @@
 /** What the streams, consumers and services of one test share. */
 import type { TestbedClient } from '../../testbed/client.js';
+import type { Within } from '../../testbed/until.js';
 import type { Waits } from '../cluster/pending-calls.js';
 import type { FaultLog } from './fault-log.js';
 import type { HealTimers } from './healings.js';
@@ -32,10 +33,8 @@ export interface TestParts {
   readonly requestTimeout: () => string;
   /** The default time limit of a wait for the work of services. */
   readonly defaultWithin: () => string;
-  /** For how long an armed fault has been in progress. The default time limits leave that out. */
-  readonly faultMs: () => number;
-  /** The part of it in which that fault has only waited for an idle service. No limit counts that. */
-  readonly idleWaitMs: () => number;
+  /** The time that this wait does not count: all of an armed fault, or with a limit of the test's own, its wait for an idle service. */
+  readonly pausedMsOf: (options: Within) => () => number;
   /** Whether an armed fault has been injected. */
   readonly isUnderFault: () => boolean;
 }

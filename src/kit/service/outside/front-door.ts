@@ -70,7 +70,7 @@ export class FrontDoor {
       throw refusal('fetch', path, "a path, such as '/orders'");
     if (!this.#isGiven())
       throw ruleError('fetch', 'no service has this port: start one with env: { PORT: api.port }');
-    const { beforeSend, defaultWithin, faultMs, idleWaitMs, patience } = this.#parts;
+    const { beforeSend, defaultWithin, pausedMsOf, patience } = this.#parts;
     const { timeout = '32s', retry = true } = options;
     const timeoutMs = parsePositiveDuration('fetch: timeout', unlessDebugging(timeout));
     const request = new Request(this.url + path, { redirect: 'manual', ...init });
@@ -78,7 +78,7 @@ export class FrontDoor {
     const look = (): Promise<Look<Response>> => this.#attempt(request, timeoutMs, retry);
     await beforeSend('single', subjectOf(request.method, new URL(request.url).pathname));
     const { within = defaultWithin() } = options;
-    const pausedMs = options.within === undefined ? faultMs : idleWaitMs;
+    const pausedMs = pausedMsOf(options);
     return patience.until(what, { within }, look, { everyMs: RETRY_EVERY_MS, pausedMs });
   }
 
