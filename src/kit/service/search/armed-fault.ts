@@ -6,7 +6,6 @@ import { parsePositiveDuration } from '../../../base/units.js';
 import { passes, poll } from '../../../io/waits.js';
 import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
-import { QUIET_MS } from '../quiet.js';
 import type { Service } from '../service.js';
 import type { Destination, Position } from '../test-parts.js';
 import { leaveAlone, shareTheRest } from './alone.js';
@@ -19,7 +18,8 @@ import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutsideHandlers, isSlowToHeal, type SearchFault } from './faults.js';
 import { Gate } from './gate.js';
 import { Help } from './help.js';
-import { untilFetched, untilPulling, untilSilent } from './idleness.js';
+import { IdleWait } from './idle-wait.js';
+import { untilFetched } from './idleness.js';
 import {
   missed,
   siblingsOf,
@@ -66,12 +66,12 @@ export class ArmedFault {
   readonly #expected: Expected | null;
   readonly #gate = new Gate();
   readonly #help: Help;
+  readonly #idleWait: IdleWait;
   /** Null: the fault does not race with the service. */
   readonly #lag: LagMeter | null;
   #state: 'armed' | 'injecting' | 'alone' | 'over' = 'armed';
   #injection: Promise<void> = Promise.resolve();
   #span = { fromMs: 0, toMs: 0 };
-  #idleWait = { fromMs: 0, toMs: 0 };
   #hit: Hit | null = null;
   #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
@@ -95,6 +95,7 @@ export class ArmedFault {
     this.#options = options;
     this.#target = target;
     this.#expected = expected;
+    this.#idleWait = new IdleWait(point, target);
     this.#lag = this.#fault.frame?.passes === true ? new LagMeter() : null;
     this.recovery = new Recovery(
       watchedIn(
@@ -151,7 +152,7 @@ export class ArmedFault {
 
   /** The part of that in which it has waited for the service to be idle. */
   get idleWaitMs(): number {
-    return Math.min(Date.now(), this.#idleWait.toMs) - this.#idleWait.fromMs;
+    return this.#idleWait.lengthMs;
   }
 
   /** Why the test has not settled; null: no reason. */
@@ -299,7 +300,8 @@ export class ArmedFault {
       const triggeredMs = Date.now();
       const message =
         this.#fault.frame === null && exchange === null ? await this.#delay(service, step) : null;
-      const unmet = this.#needsIdleness ? await this.#untilIdle(service) : [];
+      if (this.#trigger.kind === 'idle' && exchange === null)
+        await this.#idleWait.beforeFault(service);
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
       const handOver = alone && this.#sharesTheRest ? () => this.#handOver(on) : null;
@@ -313,6 +315,7 @@ export class ArmedFault {
         handOver,
         circumstances: this.circumstances,
         helpNow: () => this.#help.beginEarly(),
+        untilPulled: (consumer) => this.#idleWait.beforeStepDown(service, consumer),
       };
       if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help.begin();
       const passing = this.#fault.frame?.passes === true ? step : null;
@@ -323,7 +326,7 @@ export class ArmedFault {
       const left = { steps: sameInstance ? this.circumstances.inHand : [], endedMs };
       this.#proof = () => {
         const own = cameBack(proof(), left, on);
-        return { ...own, notTested: [...own.notTested, ...unmet] };
+        return { ...own, notTested: [...own.notTested, ...this.#idleWait.unmet] };
       };
       if (this.#help.needsRedeliveryFirst)
         await poll(
@@ -376,32 +379,6 @@ export class ArmedFault {
     if (workAlone !== null && this.#trigger.kind === 'ready')
       await this.#untilConnected(on.service);
     await workAlone?.();
-  }
-
-  /** A signal can also do harm right after a message, so it waits only with `quiet`. */
-  get #needsIdleness(): boolean {
-    const isRightAfter = this.#fault.hits === 'process' && this.#point.quiet === undefined;
-    return this.#trigger.kind === 'idle' && !this.#trigger.needsExchange && !isRightAfter;
-  }
-
-  /** Returns what the fault then leaves untested. */
-  async #untilIdle(service: Service): Promise<string[]> {
-    const { services, parts } = this.#target;
-    const { fault } = this.#point;
-    // An outage has to wait for the writes after the last ack, but not for a pull request.
-    const isOutage = this.#fault.hits === 'dependency';
-    const quiet = isOutage ? `${QUIET_MS}ms` : this.#point.quiet;
-    const instances = [service, ...siblingsOf(service, services)];
-    this.#idleWait = { fromMs: Date.now(), toMs: Infinity };
-    const isSilent =
-      quiet === undefined ||
-      (await untilSilent(instances, parts, parsePositiveDuration('quiet', quiet)));
-    const isPulling = isOutage || (await untilPulling(instances, parts));
-    this.#idleWait.toMs = Date.now();
-    return [
-      ...(isSilent ? [] : [`${fault} while ${service.group} is silent`]),
-      ...(isPulling ? [] : [`a fault while each pull request of ${service.group} waits`]),
-    ];
   }
 
   /** The point of a slow reader has yet to come while its consumers have messages for it. */

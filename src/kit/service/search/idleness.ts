@@ -9,6 +9,7 @@ import type { Step } from '../proxy/traffic.js';
 import { Quiet } from '../quiet.js';
 import type { Service } from '../service.js';
 import type { TestParts } from '../test-parts.js';
+import { isAt, type Source } from './sites.js';
 
 const LOOK_EVERY_MS = 50;
 /** One that polls without waiting never has an open pull request. */
@@ -19,6 +20,12 @@ const FOR_SILENCE_MS = 15_000;
 const HELD_UP_MS_MAX = 5_000;
 
 type Parts = Pick<TestParts, 'client' | 'traffic' | 'signal'>;
+
+interface Wish {
+  readonly only: Source;
+  readonly fits: (info: Json, readers: number) => boolean;
+  readonly isOver: () => boolean;
+}
 
 /**
  * Waits for the silence that `settled()` needs. False: it did not come.
@@ -44,12 +51,17 @@ export function untilSilent(
  * Waits until each of their pull consumers has reported a request of each instance that reads it. They
  * may read one after the other. False: one has not.
  *
+ * @param only  the one consumer that counts
  * @internal
  */
-export function untilPulling(instances: readonly Service[], parts: Parts): Promise<boolean> {
+export function untilPulling(
+  instances: readonly Service[],
+  parts: Parts,
+  only: Source = {},
+): Promise<boolean> {
   const hasPulls = (info: Json, readers: number): boolean =>
     numberOf(info['num_waiting']) >= readers;
-  return untilEach(instances, parts, FOR_A_PULL, hasPulls, () => false);
+  return untilEach(instances, parts, FOR_A_PULL, { only, fits: hasPulls, isOver: () => false });
 }
 
 /**
@@ -63,7 +75,7 @@ export async function untilFetched(
   isOver: () => boolean,
 ): Promise<void> {
   const isFetched = (info: Json): boolean => numberOf(info['num_pending']) === 0;
-  await untilEach(instances, parts, FOR_THE_BACKLOG, isFetched, isOver);
+  await untilEach(instances, parts, FOR_THE_BACKLOG, { only: {}, fits: isFetched, isOver });
 }
 
 /** Whether each consumer from which they have pulled a message came to fit, or is gone. */
@@ -71,12 +83,13 @@ function untilEach(
   instances: readonly Service[],
   { client, traffic, signal }: Parts,
   pace: typeof FOR_A_PULL,
-  fits: (info: Json, readers: number) => boolean,
-  isOver: () => boolean,
+  { only, fits, isOver }: Wish,
 ): Promise<boolean> {
   const readersOf = ({ stream, consumer }: Step): number =>
     instances.filter(({ proxies }) => proxies.observer.hasPulled(stream!, consumer!)).length;
-  const deliveries = traffic.steps.filter(({ kind }) => kind === 'delivery');
+  const deliveries = traffic.steps.filter(
+    (step) => step.kind === 'delivery' && isAt(only, step, true),
+  );
   const latest = new Map(deliveries.map((step) => [sourceKey(step), step]));
   const open = new Set<Step>([...latest.values()].filter((step) => readersOf(step) > 0));
   const ask = async (step: Step): Promise<void> => {

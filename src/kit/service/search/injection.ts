@@ -48,6 +48,8 @@ export interface Injection extends FaultTarget, Hit {
   readonly circumstances: Circumstances;
   /** Begins to redeliver early although the fault is not over. */
   readonly helpNow: () => void;
+  /** At an idle point, waits until the service has a pull request open on this consumer. */
+  readonly untilPulled: (consumer: string) => Promise<void>;
   /** Gives what an ended process has left to its siblings, and waits for them; null: they need not take it. */
   readonly handOver: (() => Promise<void>) | null;
 }

@@ -115,6 +115,12 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   streamStepDown: [{ mistake: 'drops a part', servers: 3, says: 'at streamStepDown (RESULTS' }],
   consumerStepDown: [
     { mistake: 'pulls once', servers: 3, stall: 'not delivered', says: 'receive 2' },
+    {
+      mistake: 'drops one of two consumers at a 409',
+      servers: 3,
+      stall: 'not delivered',
+      says: 'consumer audit of JOBS',
+    },
   ],
   partition: [
     { mistake: 'gives up', stall: 'not connected', says: 'receive 2' },

@@ -22,7 +22,7 @@ interface StepDown extends Observed {
 
 /** @internal */
 export function stepDownStream(on: Injection): Promise<StepDown> {
-  return asHarness(stepDown([on.stream(on.point.stream!)], on));
+  return asHarness(stepDown([on.stream(on.point.stream!)], on, () => Promise.resolve()));
 }
 
 /** @internal */
@@ -35,7 +35,7 @@ export async function stepDownConsumers(on: Injection): Promise<StepDown> {
     on.recovery.hasSeen({ stream: stream.name, consumer: name }),
   );
   const moved = read.map(({ name }) => stepDownOf(stream.name, name));
-  return { ...(await asHarness(stepDown(consumers, on))), moved };
+  return { ...(await asHarness(stepDown(consumers, on, on.untilPulled))), moved };
 }
 
 export function stepDownOf(stream: string, consumer: string): string {
@@ -50,9 +50,14 @@ export function anotherLeads({ leaders, moved = [] }: StepDown): Proof {
     : { ...proved(`the lead went ${listed([...new Set(moves)])}`), tested: moved };
 }
 
-async function stepDown(all: readonly (Stream | Consumer)[], on: Injection): Promise<StepDown> {
+async function stepDown(
+  all: readonly (Stream | Consumer)[],
+  on: Injection,
+  untilDue: (name: string) => Promise<void>,
+): Promise<StepDown> {
   const leaders = all.map(async (each) => {
     const before = await each.leader();
+    await untilDue(each.name);
     await on.servers.stepDown(each);
     return { before, after: await each.leader() };
   });

@@ -43,6 +43,13 @@ it.each<[string, boolean[], Answers, number[]]>([
   expect(Object.values(answers).flat()).toEqual(left);
 });
 
+it('the wait for one consumer asks no other', async () => {
+  const answers = { a: [0], b: [0, 1, 8] };
+  const parts = partsOf('num_waiting', answers);
+  expect(await untilPulling(instancesOf(true), parts, { consumer: 'b' })).toBe(true);
+  expect(answers).toEqual({ a: [0], b: [8] });
+});
+
 it('a consumer that never has an open pull request is reported', async () => {
   expect(await untilPulling(instancesOf(true), partsOf('num_waiting', { a: [] }))).toBe(false);
 });

@@ -1,0 +1,69 @@
+/** Delays a fault for an idle service until that service is at rest, and records what did not come. */
+import { parsePositiveDuration } from '../../../base/units.js';
+import { QUIET_MS } from '../quiet.js';
+import type { Service } from '../service.js';
+import type { FaultPoint } from './fault-point.js';
+import { FAULTS } from './faults.js';
+import { untilPulling, untilSilent } from './idleness.js';
+import { siblingsOf, type FaultTarget } from './injection.js';
+import type { Source } from './sites.js';
+
+/** @internal */
+export class IdleWait {
+  /** The situations that the fault has left untested. */
+  readonly unmet = new Set<string>();
+  readonly #point: FaultPoint;
+  readonly #target: FaultTarget;
+  #fromMs: number | null = null;
+  #toMs = 0;
+  #open = 0;
+
+  constructor(point: FaultPoint, target: FaultTarget) {
+    this.#point = point;
+    this.#target = target;
+  }
+
+  get lengthMs(): number {
+    return this.#fromMs === null ? 0 : (this.#open > 0 ? Date.now() : this.#toMs) - this.#fromMs;
+  }
+
+  async beforeFault(service: Service): Promise<void> {
+    const { fault, quiet: given } = this.#point;
+    const { hits } = FAULTS[fault];
+    // A signal can also do harm right after a message, so it waits only with `quiet`.
+    if (hits === 'process' && given === undefined) return;
+    // An outage has to wait for the writes after the last ack, but not for a pull request.
+    const quiet = hits === 'dependency' ? `${QUIET_MS}ms` : given;
+    if (quiet !== undefined) {
+      const quietMs = parsePositiveDuration('quiet', quiet);
+      const silence = untilSilent(this.#instances(service), this.#target.parts, quietMs);
+      await this.#wait(silence, `${fault} while ${service.group} is silent`);
+    }
+    if (hits !== 'dependency' && fault !== 'consumerStepDown') await this.#untilPulling(service);
+  }
+
+  /** A service may pull its consumers in turn, so each steps down at its own moment. */
+  async beforeStepDown(service: Service, consumer: string): Promise<void> {
+    const { at, stream } = this.#point;
+    if (at === 'idle') await this.#untilPulling(service, { stream: stream!, consumer });
+  }
+
+  #untilPulling(service: Service, only?: Source): Promise<void> {
+    return this.#wait(
+      untilPulling(this.#instances(service), this.#target.parts, only),
+      `a fault while each pull request of ${service.group} waits`,
+    );
+  }
+
+  async #wait(hasCome: Promise<boolean>, situation: string): Promise<void> {
+    this.#fromMs ??= Date.now();
+    this.#open++;
+    if (!(await hasCome)) this.unmet.add(situation);
+    this.#open--;
+    this.#toMs = Date.now();
+  }
+
+  #instances(service: Service): Service[] {
+    return [service, ...siblingsOf(service, this.#target.services)];
+  }
+}
