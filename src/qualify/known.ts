@@ -32,6 +32,10 @@ const KNOWN: readonly KnownBug[] = [
     isLike: ({ symptom, traits }) => symptom === 'stuck' && traits.startsWith('mirror, scaled'),
   },
   {
+    title: 'A stream with sources stops when it scales up',
+    isLike: ({ symptom, traits }) => symptom === 'stuck' && traits === 'sources, scaled',
+  },
+  {
     title: 'The followers of a mirror miss what its leader skips',
     isLike: ({ symptom, traits, consumer, text }) =>
       traits === 'mirror, replicated' &&

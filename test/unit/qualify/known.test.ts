@@ -11,6 +11,8 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   ['stuck', 'mirror, 1 replica, max_msg_size', null, '2.14.0', true],
   ['stuck', 'mirror, 1 replica, max_msg_size', null, '2.14.1', false],
   ['stuck', 'mirror, scaled', null, '2.15.2', true],
+  ['stuck', 'sources, scaled', null, '2.15.2', true],
+  ['stuck', 'sources, replicated', null, '2.15.2', false],
   ['shifted', 'mirror, scaled, discard: new', null, '2.15.2', true],
   ['lost', 'stream, replicated, delete markers', null, '2.15.3', true],
   ['lost', 'stream, replicated', null, '2.15.3', false],
