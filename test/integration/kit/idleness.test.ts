@@ -1,15 +1,15 @@
 import { expect, it, vi } from 'vitest';
-import { LockstepError } from '../../../../../src/base/errors.js';
-import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+import { LockstepError } from '../../../src/base/errors.js';
+import { Traffic } from '../../../src/kit/service/proxy/traffic.js';
 import {
   untilFetched,
   untilPulling,
   untilSilent,
-} from '../../../../../src/kit/service/search/idleness.js';
-import type { Service } from '../../../../../src/kit/service/service.js';
-import type { TestParts } from '../../../../../src/kit/service/test-parts.js';
-import { API_ERROR } from '../../../../../src/nats/assumptions.js';
-import { deliveryOf } from '../../../../support/nats/steps.js';
+} from '../../../src/kit/service/search/idleness.js';
+import type { Service } from '../../../src/kit/service/service.js';
+import type { TestParts } from '../../../src/kit/service/test-parts.js';
+import { API_ERROR } from '../../../src/nats/assumptions.js';
+import { deliveryOf } from '../../support/nats/steps.js';
 
 type Answers = Record<string, (number | Error)[]>;
 

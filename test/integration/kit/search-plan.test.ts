@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
-import { createPrng } from '../../../../../src/base/prng.js';
-import type { TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
-import { attemptsAt, lastResort } from '../../../../../src/kit/service/search/attempts.js';
-import type { Baseline, KnownService } from '../../../../../src/kit/service/search/baseline.js';
+import { createPrng } from '../../../src/base/prng.js';
+import type { TimedStep } from '../../../src/kit/service/proxy/traffic.js';
+import { attemptsAt, lastResort } from '../../../src/kit/service/search/attempts.js';
+import type { Baseline, KnownService } from '../../../src/kit/service/search/baseline.js';
 import {
   idleInstances,
   repliesInParts,
-} from '../../../../../src/kit/service/search/blind-spots.js';
-import { Coverage } from '../../../../../src/kit/service/search/coverage.js';
+} from '../../../src/kit/service/search/blind-spots.js';
+import { Coverage } from '../../../src/kit/service/search/coverage.js';
 import type {
   FaultPoint,
   ServiceFault,
-} from '../../../../../src/kit/service/search/fault-point.js';
-import { missed, proved, type Proof } from '../../../../../src/kit/service/search/injection.js';
-import { planSearch, type PlanOptions } from '../../../../../src/kit/service/search/plan.js';
-import { mixedPublishes } from '../../../../../src/kit/service/search/publish-sites.js';
-import type { Trial } from '../../../../../src/kit/service/search/report.js';
-import { missedConsumers } from '../../../../../src/kit/service/search/missed-consumers.js';
-import { resultLines } from '../../../../../src/kit/service/search/result-lines.js';
-import { deliveryOf, stepsOf, type Handled } from '../../../../support/nats/steps.js';
+} from '../../../src/kit/service/search/fault-point.js';
+import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';
+import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
+import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
+import type { Trial } from '../../../src/kit/service/search/report.js';
+import { missedConsumers } from '../../../src/kit/service/search/missed-consumers.js';
+import { resultLines } from '../../../src/kit/service/search/result-lines.js';
+import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
 
 const STREAM = { name: 'IN', subjects: ['in.>'], durables: ['books'], hasConsumer: true };
 
