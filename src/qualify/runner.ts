@@ -103,7 +103,9 @@ export class Runner {
         signal: this.#signal,
         onServerFile,
       });
-      await this.#runOn(bed).finally(() => this.#noteCrashes(bed));
+      await this.#runOn(bed)
+        .then(() => this.#stopInOrder(bed))
+        .finally(() => this.#noteCrashes(bed));
     } catch (error) {
       this.#noteError(this.#signal.aborted ? this.#signal.reason : error);
     } finally {
@@ -207,6 +209,12 @@ export class Runner {
       const complaint = await complaintOf(server);
       if (complaint !== null) this.unhealthy[server.name] = complaint;
     }
+  }
+
+  /** Only now does a server shut down with all that it has recovered and stored, or after an upgrade. */
+  async #stopInOrder(bed: Testbed): Promise<void> {
+    const running = bed.servers.servers.filter(({ isUp }) => isUp);
+    await unlessAborted(Promise.all(running.map((server) => server.stop())), this.#signal);
   }
 
   /** A server that has stopped answering could hide anything. */

@@ -197,11 +197,13 @@ onServers('streams on servers', () => {
     expect([code, summary.reasons.length]).toEqual([4, 2]);
   });
 
-  it.concurrent('a crash during an orderly stop is a finding', async () => {
+  it.concurrent.each([
+    ['a fault', { stop: 'r1', at: '500ms', restartAfter: '1ms' }],
+    ['a run at its end', { update: { max_msgs: 1e6 }, at: '500ms' }],
+  ])('a crash during the orderly stop of %s is a finding', async (_, fault) => {
     const trap = `trap 'kill -9 $child; echo "panic: planted"; exit 2' TERM`;
     const crashing = wrapped(`${trap}\n"$server" "$@" & child=$!\nwait $child`);
-    const faults = [{ stop: 'r1', at: '500ms', restartAfter: '1ms' }];
-    const { code, stdout } = await run(scenarioOf({ faults }), '--nats-server', crashing);
+    const { code, stdout } = await run(scenarioOf({ faults: [fault] }), '--nats-server', crashing);
     expect([code, stdout]).toEqual([1, expect.stringContaining('panic: planted')]);
   });
 
