@@ -113,7 +113,7 @@ export interface ReportedCopy extends Copy, Reports {
   /** The subjects of its delete markers, by sequence. */
   readonly markers?: ReadonlyMap<number, string>;
   /** Of a leader: what clients got as the stream's info. */
-  readonly toClients?: Reports;
+  readonly toClients?: Reports & { readonly bytes?: number };
   /** The last sequence of that info, if the servers' own reports refute it. */
   readonly wrongLast?: number;
 }
@@ -125,7 +125,7 @@ export interface ReportedCopy extends Copy, Reports {
 export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boolean): Obstacle[] {
   const own = refuted(copy, mayRemove, hasMarkers);
   const { toClients, wrongLast, before } = copy;
-  const server = `${copy.server}, in the stream's info,`;
+  const server = inInfo(copy);
   if (wrongLast !== undefined) {
     const text = `${server} reports ${grouped(wrongLast)} as its last sequence, and is at ${grouped(before.last)}`;
     const amount = Math.abs(wrongLast - before.last);
@@ -149,7 +149,17 @@ export interface Weights {
 }
 
 /** A copy that counts other bytes than it holds reaches `max_bytes` at the wrong time. */
-export function misweighed(
+export function misweighed(copy: ReportedCopy, weights: Weights): Obstacle[] {
+  const own = wrongBytes(copy, weights);
+  if (own.length > 0 || copy.toClients === undefined) return own;
+  return wrongBytes({ ...copy, ...copy.toClients, server: inInfo(copy) }, weights);
+}
+
+function inInfo({ server }: ReportedCopy): string {
+  return `${server}, in the stream's info,`;
+}
+
+function wrongBytes(
   { server, held, before, bytes, markers = new Map() }: ReportedCopy,
   { least, most, marker, smallest, largest }: Weights,
 ): Obstacle[] {

@@ -1,7 +1,7 @@
 /** Reads all copies of a stream, and checks them against what was published. */
 import { countsBy } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
-import { numberOf } from '../base/json.js';
+import { numberOf, objectOf } from '../base/json.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
 import { placementOf } from '../nats/jetstream/descriptions.js';
@@ -229,16 +229,19 @@ export class StreamCopies {
     if (told !== null && (told.last < before.last || told.last > monitor.furthest(name).last))
       return { ...copy, wrongLast: told.last };
     const later = told?.last === before.last ? await this.#infoFrom(server) : null;
-    return later === null ? copy : { ...copy, toClients: { before: told!, after: later } };
+    return later === null
+      ? copy
+      : { ...copy, toClients: { before: told!, after: later, bytes: told!.bytes } };
   }
 
   /** The state that clients get; null: this server does not give it. */
-  async #infoFrom(server: string): Promise<StreamState | null> {
+  async #infoFrom(server: string): Promise<(StreamState & { bytes: number }) | null> {
     const { admin, monitor } = this.#options;
     const { name } = this.#stream;
     if (this.#recovery.replicas.servers === null || monitor.leaderOf(name) !== server) return null;
     const info = await admin.streamInfo(name).catch(() => null);
-    return info && (placementOf(info).leader ?? server) === server ? seenOf(info).state : null;
+    if (info === null || (placementOf(info).leader ?? server) !== server) return null;
+    return { ...seenOf(info).state, bytes: numberOf(objectOf(info['state'])['bytes']) };
   }
 
   /**

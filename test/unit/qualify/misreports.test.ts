@@ -229,6 +229,26 @@ it.each([
   expect(misweighed(copy, weights)[0]?.text).toBe(text);
 });
 
+it.each([
+  [100, 100, []],
+  [100, 0, ["n1, in the stream's info, reports 0 bytes, and holds at least 100"]],
+  [0, 0, ['n1 reports 0 bytes, and holds at least 100']],
+])('a leader reports %i bytes, and tells clients %i', (bytes, told, texts) => {
+  const before = { first: 2, last: 2, messages: 1 };
+  const reports = { before, after: before };
+  const held = new Map([[2, acknowledged()]]);
+  const copy = {
+    server: 'n1',
+    held,
+    upTo: Infinity,
+    ...reports,
+    bytes,
+    toClients: { ...reports, bytes: told },
+  };
+  const weights = { least: () => 100, most: () => 110, marker: 50, smallest: 0, largest: 500 };
+  expect(misweighed(copy, weights).map(({ text }) => text)).toEqual(texts);
+});
+
 it('the messages of a copy that cannot be read take bytes too', () => {
   const before = { first: 1, last: 5, messages: 5 };
   const copy = { server: 'n2', held: new Map(), upTo: 0, before, after: before, bytes: 0 };
