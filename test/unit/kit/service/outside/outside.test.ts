@@ -25,6 +25,7 @@ function setUp() {
     ...waits,
     beforeSend: () => undefined,
     isUnderFault: () => false,
+    pausedMsOf: () => () => 0,
   };
   const outside = new Outside(parts as never);
   const give = async (value: string, name = 'shop'): Promise<string> =>
