@@ -3,15 +3,9 @@ import { createPrng } from '../../../src/base/prng.js';
 import type { TimedStep } from '../../../src/kit/service/proxy/traffic.js';
 import { attemptsAt, lastResort } from '../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../src/kit/service/search/baseline.js';
-import {
-  idleInstances,
-  repliesInParts,
-} from '../../../src/kit/service/search/blind-spots.js';
+import { idleInstances, repliesInParts } from '../../../src/kit/service/search/blind-spots.js';
 import { Coverage } from '../../../src/kit/service/search/coverage.js';
-import type {
-  FaultPoint,
-  ServiceFault,
-} from '../../../src/kit/service/search/fault-point.js';
+import type { FaultPoint, ServiceFault } from '../../../src/kit/service/search/fault-point.js';
 import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';
 import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
@@ -400,7 +394,7 @@ describe('the paths through a handler', () => {
       const refusals = pointsOf(baseline, 'refusePublish');
       const lists = [
         ...faults.map((fault) => pointsOf(baseline, fault).filter(({ at }) => at !== 'idle')),
-        ...[undefined, 'error', 'noLeader', 'noQuorum'].map((each) =>
+        ...[undefined, 'error', 'noLeader', 'noQuorum', 'longElection'].map((each) =>
           refusals.filter(({ response }) => response === each),
         ),
       ];

@@ -24,9 +24,8 @@ import { idlePoint } from './work-points.js';
 
 /** For each kind of message, and for the work outside handlers. Of more, the first and the last count. */
 const EXCHANGES_MAX = 16;
-/** For each kind of message. Each costs the length of the outage. */
+/** For each kind of message, and the same for orderly closes. Each costs the length of the outage. */
 const OUTAGES_MAX = 4;
-const CLOSES_MAX = 4;
 /** How much of a long test and a long handler is looked at. */
 const SAMPLE = { messages: 20, exchanges: 500 };
 
@@ -63,8 +62,8 @@ interface Handler extends Pick<Goal, 'path'> {
 /** Only a response shows whether a poll has found something. */
 export function atExchanges(part: ExchangePart): PointFinder {
   return ({ baseline }) =>
-    unlessUnused(baseline, ({ handlers, background, unpaced }) =>
-      [...handlers, background, unpaced]
+    unlessUnused(baseline, (use) =>
+      groupsOf(use)
         .flatMap((goals) => ends(goals, EXCHANGES_MAX))
         .filter((goal) =>
           part === 'response' ? goal.isUnanswered !== true : isKnownByRequest(goal),
@@ -77,11 +76,11 @@ export function alsoOrderly(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
     if ('cause' in goals) return goals;
-    const answered = usesIn(setting.baseline).flatMap(({ handlers }) =>
-      handlers.flatMap((own) =>
+    const answered = usesIn(setting.baseline).flatMap((use) =>
+      groupsOf(use).flatMap((own) =>
         ends(
           own.filter(({ isUnanswered }) => isUnanswered !== true),
-          CLOSES_MAX,
+          OUTAGES_MAX,
         ),
       ),
     );
@@ -114,10 +113,14 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
         : []),
       ...(count === 0 ? [] : [`${counted(count, 'further exchange')} of ${between}`]),
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
-        ? [`an outage that begins at a middle exchange of ${between}`]
+        ? [`an outage or an orderly close at a middle exchange of ${between}`]
         : []),
     ];
   });
+}
+
+function groupsOf({ handlers, background, unpaced }: Use): (readonly Goal[])[] {
+  return [...handlers, background, unpaced];
 }
 
 function unlessUnused(

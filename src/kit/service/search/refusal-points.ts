@@ -7,7 +7,7 @@ import { isFollowedInHandler, isOnlyForRepeated } from './publish-sites.js';
 import { siteText } from './sites.js';
 
 /**
- * Each point also gets an error in the response, and two long refusals. But a NATS request may rightly get an
+ * Each point also gets an error in the response, and three long refusals. But a NATS request may rightly get an
  * error as its reply, and outside a handler no unfinished message shows that a service still owes a retry.
  */
 export function withEachResponse(find: PointFinder): PointFinder {
@@ -25,10 +25,7 @@ export function withEachResponse(find: PointFinder): PointFinder {
         { response: 'electionEnds' },
         followed.filter((goal) => !long.includes(goal)),
       ),
-      ...goalsWith(
-        { response: 'longElection' },
-        followed.filter((goal) => long.includes(goal)),
-      ),
+      ...goalsWith({ response: 'longElection' }, long),
       ...goalsWith({ response: 'noLeader' }, long),
       ...goalsWith({ response: 'noQuorum' }, long),
     ];

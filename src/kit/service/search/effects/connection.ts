@@ -157,10 +157,7 @@ function errorResponse(subject: string, steps: readonly Step[]): string {
 }
 
 /** @internal */
-export function refusedOnOpenConnection(
-  { refused }: Refusal,
-  { point, service }: Injection,
-): Proof {
+export function refusedOnOpenConnection({ refused }: Refusal, { point }: Injection): Proof {
   const [attempts, length] = [counted(refused, 'attempt'), duration(OUTAGE_MS, 0)];
   const seen = {
     noResponders: `${attempts} refused`,
@@ -170,11 +167,7 @@ export function refusedOnOpenConnection(
     noLeader: `1 attempt unanswered and ${refused - 1} refused in ${length}`,
     noQuorum: `${attempts} unanswered in ${length}`,
   }[point.response ?? 'noResponders'];
-  const isUntried = point.response === 'noLeader' && refused === 1;
-  const notTested = isUntried
-    ? [`retries of ${service.group} that are refused for more than 1 s`]
-    : [];
   return refused > 0
-    ? proved(`${seen}, with the connection open`, notTested)
+    ? proved(`${seen}, with the connection open`)
     : missed('noEffect', 'the client had no subscription for the response');
 }

@@ -50,7 +50,6 @@ it('without a leader, the first publish gets no response, and its retry is await
   expect(traffic.steps).toMatchObject([{ kind: 'publish', isLost: true }]);
   expect(refusedOnOpenConnection(await refusal, on)).toMatchObject({
     text: '1 attempt unanswered and 0 refused in 10 s, with the connection open',
-    notTested: ['retries of worker that are refused for more than 1 s'],
   });
   vi.setSystemTime(9_000);
   there.write('PUB out _INBOX.2 1\r\na\r\n');

@@ -4,6 +4,7 @@ import { createPrng, type Prng } from '../../../../../src/base/prng.js';
 import type { Exchange } from '../../../../../src/kit/service/outside/exchanges.js';
 import type { Baseline } from '../../../../../src/kit/service/search/baseline.js';
 import {
+  alsoOrderly,
   atExchanges,
   exchangesLeftOut,
   forOutages,
@@ -93,11 +94,24 @@ it('the exchange of a message that ends in a term gets its own point', () => {
   expect(goals.map(({ points: [point] }) => point!.nth)).toEqual([2, 6]);
 });
 
+it('a poll outside the handlers gets an orderly close too', () => {
+  const prng = createPrng(1);
+  const setting = { baseline: baselineOf(trialOf([50], 450, prng)), options: {}, prng };
+  const points = (alsoOrderly(atExchanges('response'))(setting) as Goal[]).map(
+    ({ points }) => points[0]!,
+  );
+  const [closes, resets] = [true, undefined].map((orderly) =>
+    points.filter((each) => each.orderly === orderly),
+  );
+  expect(resets!.map(({ at }) => at)).toContain('ready');
+  expect(closes).toEqual(resets!.map((each) => ({ ...each, orderly: true })));
+});
+
 it('the exchanges beyond the limit are named', () => {
   const sizes = Array.from({ length: 20 }, (_, at) => Math.round(1_000 * 1.2 ** at));
   expect(exchangesLeftOut(baselineOf(trialOf(sizes, 2_000, createPrng(1))))).toEqual([
     '4 further exchanges of shop with db',
-    'an outage that begins at a middle exchange of shop with db',
+    'an outage or an orderly close at a middle exchange of shop with db',
   ]);
 });
 
