@@ -12,10 +12,16 @@ import { leaveAlone, shareTheRest } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
 import { outageMsOf } from './effects/dependency.js';
-import { cameBack, haveComeAgain } from './effects/hand-over.js';
+import { haveComeAgain, withReceiver } from './effects/hand-over.js';
 import type { Shape } from './exchange-shapes.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
-import { FAULTS, isOutsideHandlers, isSlowToHeal, type SearchFault } from './faults.js';
+import {
+  FAULTS,
+  isOutsideHandlers,
+  isSlowToHeal,
+  leavesMessage,
+  type SearchFault,
+} from './faults.js';
 import { Gate } from './gate.js';
 import { Help } from './help.js';
 import { IdleWait } from './idle-wait.js';
@@ -304,7 +310,8 @@ export class ArmedFault {
         await this.#idleWait.beforeFault(service);
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
-      const handOver = alone && this.#sharesTheRest ? () => this.#handOver(on) : null;
+      const isLeft = leavesMessage(fault);
+      const handOver = isLeft && alone && this.#sharesTheRest ? () => this.#handOver(on) : null;
       const on: Injection = {
         ...this.#target,
         ...given,
@@ -323,9 +330,9 @@ export class ArmedFault {
       const { endedMs, proof } = await this.#fault
         .inject(on)
         .finally(() => (this.#span.toMs = Date.now()));
-      const left = { steps: sameInstance ? this.circumstances.inHand : [], endedMs };
+      const left = { steps: isLeft ? this.circumstances.inHand : [], endedMs };
       this.#proof = () => {
-        const own = cameBack(proof(), left, on);
+        const own = withReceiver(proof(), left, on);
         return { ...own, notTested: [...own.notTested, ...this.#idleWait.unmet] };
       };
       if (this.#help.needsRedeliveryFirst)
@@ -333,7 +340,8 @@ export class ArmedFault {
           FOR_THE_REDELIVERY,
           () => proof().notTested.length === 0 || on.parts.signal.aborted,
         );
-      if (alone) await this.#recoverAlone(on, endedMs, () => haveComeAgain(left, on));
+      if (alone)
+        await this.#recoverAlone(on, endedMs, () => !sameInstance || haveComeAgain(left, on));
       else this.#end(endedMs);
     } catch (error) {
       const { code, message } = toErrorData(error);

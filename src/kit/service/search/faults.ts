@@ -7,7 +7,6 @@ import * as connection from './effects/connection.js';
 import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
 import { endedWhileDue, killUntilDue } from './effects/due-at-start.js';
-import { handedOver, killAndHandOver } from './effects/hand-over.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
 import { askedAgain, loseReply } from './effects/reply.js';
@@ -205,7 +204,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'In a third (`no leader`) it is as if the leader of the stream had crashed: ' +
       'one publish gets no response, and the others of all its instances "no responders" for 10 s. ' +
       'In a fourth (`no quorum`) none gets a response for 10 s, as if that leader had lost its quorum. ' +
-      'If the handler publishes on that kind of subject again, a fifth (`only that message`) has "no responders" for one message and its retries. Where the third applies, that lasts 10 s (`for long`).',
+      'In a fifth (`only that message, for long`) one message and its retries get "no responders" for all 10 s. Where the last three do not apply and the handler publishes on that kind of subject again, that lasts 1 s.',
     shows:
       'The connection stayed open, and a request was refused or left unanswered. A pass counts them.',
     finds:
@@ -231,7 +230,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: dependency.breakExchange,
     proof: dependency.withheld,
     happens:
-      'A dependency does its work, and the connection is reset before the response arrives. At up to four exchanges of each kind of message, a second trial (`orderly close`) closes it instead.',
+      'A dependency does its work, and the connection is reset before the response arrives. At up to four exchanges of each kind of message, and four others, a second trial (`orderly close`) closes it instead.',
     shows: 'The dependency had responded.',
     finds: 'It repeats a write whose outcome is unknown.',
   }),
@@ -267,10 +266,9 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     hits: 'process',
     points: inHandlers(THROUGHOUT),
-    effect: killAndHandOver,
-    proof: handedOver,
-    happens:
-      'The service is killed in each quarter of a handler, and just before its end. Its other instances get its messages before it starts again.',
+    effect: kill,
+    proof: ending.endedAtWork,
+    happens: 'The service is killed in each quarter of a handler, and just before its end.',
     shows:
       'It had not finished this message. A pass says whether it had finished all earlier ones.',
     finds: 'Two writes are not in one transaction.',

@@ -46,6 +46,7 @@ type NatsFault = Exclude<ServiceFault, `${string}ependency${string}`>;
 const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killBeforeAck: [
     { mistake: 'counts again', says: 'which lockstep asked for early' },
+    { mistake: 'remembers on its own disk', instances: 2, says: LOST },
     { mistake: 'counts the first again', says: 'ack 1)' },
     { mistake: 'lets its marks expire', says: 'outlasts the max_age of KV_marks' },
     { mistake: 'counts again', consumer: { ack_policy: 'all' }, says: LOST },
@@ -92,7 +93,11 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       says: "response: 'longElection'",
     },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
-    { mistake: 'retries for three seconds', checks: 'results', says: "response: 'noLeader'" },
+    {
+      mistake: 'waits long, and retries for three seconds',
+      checks: 'results',
+      says: "response: 'longElection'",
+    },
     { mistake: 'gives up after two time-outs', checks: 'results', says: "response: 'noQuorum'" },
     {
       mistake: 'waits for a reconnect after a time-out',

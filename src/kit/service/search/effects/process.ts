@@ -29,13 +29,13 @@ export interface Ending extends Observed {
  * The signal is sent before the first `await`. Errors: those of a service that does not stop or
  * start; undecided, if a process survived.
  *
- * @param whileDown  the next process starts when this is over
+ * @param whileDown  the next process starts when this is over; by default, when its siblings have taken what it left
  * @internal
  */
 export async function endProcess(
   signal: 'SIGKILL' | 'SIGTERM',
   on: Injection,
-  whileDown?: () => Promise<void>,
+  whileDown = on.handOver ?? undefined,
 ): Promise<Ending> {
   const { service, step, message } = on;
   const { connections, process } = service.proxies.observer;
