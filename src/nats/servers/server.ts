@@ -53,6 +53,8 @@ interface Ports {
 }
 
 const START_WITHIN_MS = 20_000;
+/** It has a store to recover. */
+const RESTART_WITHIN_MS = 60_000;
 const STOP_WITHIN_MS = 60_000;
 /** More than the server's default `lame_duck_duration` of two minutes. */
 const LAME_DUCK_WITHIN_MS = 150_000;
@@ -308,6 +310,10 @@ export class NatsServer implements AsyncDisposable {
     else rmSync(this.dir, { recursive: true, force: true });
   }
 
+  get #startWithinMs(): number {
+    return this.#ports === null ? START_WITHIN_MS : RESTART_WITHIN_MS;
+  }
+
   get #log(): string {
     return textIn(this.logFile).trimEnd() || 'it logged nothing';
   }
@@ -341,7 +347,7 @@ export class NatsServer implements AsyncDisposable {
     const logged = textIn(this.logFile).length;
     const server = new OwnedProcess(binary, ['-c', config.path], this.logFile);
     this.#process = server;
-    for (let waitedMs = 0; waitedMs < START_WITHIN_MS; waitedMs += LOOK_EVERY_MS) {
+    for (let waitedMs = 0; waitedMs < this.#startWithinMs; waitedMs += LOOK_EVERY_MS) {
       // The server writes its ports to a file once it accepts connections.
       const [file] = portsFilesIn(dir);
       const chosen = file === undefined ? null : portsIn(file);
@@ -385,7 +391,9 @@ export class NatsServer implements AsyncDisposable {
     refuseIfEnded(signal);
     if (server.refused && !isPortTaken) this.#noteFailure('does not start', log);
     if (refusal !== null) throw refusal;
-    const reason = ended ?? `takes no connections after ${START_WITHIN_MS} ms`;
+    const reason = ended ?? `takes no connections after ${this.#startWithinMs} ms`;
+    if (ended === null && this.#ports !== null)
+      this.#noteFailure(`does not start within ${RESTART_WITHIN_MS / 1_000} s`);
     throw new LockstepError('harness', `nats-server ${reason}; ${this.logFile}: ${endOf(log)}`);
   }
 

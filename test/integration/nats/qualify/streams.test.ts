@@ -207,6 +207,19 @@ onServers('streams on servers', () => {
     expect([code, stdout]).toEqual([1, expect.stringContaining('panic: planted')]);
   });
 
+  it.concurrent('so is a server that hangs when it starts again', async () => {
+    const hanging = wrapped(
+      '[ -e "$0.started" ] && exec sleep 600\ntouch "$0.started"\nexec "$server" "$@"',
+    );
+    const faults = [{ kill: 'r1', at: '500ms', restartAfter: '1ms' }];
+    const { code, stdout } = await run(
+      scenarioOf({ faults, timeLimit: '8m' }),
+      '--nats-server',
+      hanging,
+    );
+    expect([code, stdout]).toEqual([1, expect.stringContaining('n1 does not start within 60 s')]);
+  });
+
   it.concurrent('so is an exit with code 0 that nobody asked for', async () => {
     const trap = `trap 'kill -9 $child; echo "gives up"; exit 0' HUP`;
     const quitting = wrapped(`${trap}\n"$server" "$@" & child=$!\nwait $child`);
