@@ -73,7 +73,8 @@ export const SKIPPABLE = {
   writes: 'writes during the faults',
   contentWithinLimits: 'the content within the limits',
 } as const;
-const CHECKS: readonly string[] = Object.values(SKIPPABLE);
+/** Those, and the checks for which a run can have an excuse. */
+const CHECKS: readonly string[] = [...Object.values(SKIPPABLE), OVERTAKEN, SKIPPED, REPEATED];
 /** What clients do with some streams, and no run does. */
 const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> = {
   'direct reads': ({ name }) => name.startsWith('KV_'),
@@ -180,14 +181,15 @@ function isNeverTested(topic: string): boolean {
   return topic.startsWith(CONSUMER_KEY) || topic in NEVER_TESTED;
 }
 
-/** The checks that these runs have all left out, and that other runs have made. */
-export function skippedTexts(some: Untested, all: Untested): string[] {
+/** The checks that the runs of this row have all left out, and that other runs have made. */
+export function skippedTexts(row: string, some: Untested, all: Untested): string[] {
   const skipped = [...some].map(([stream, topics]): [string, string[]] => [
     stream,
     topics.filter((topic) => CHECKS.includes(topic) && all.get(stream)?.includes(topic) !== true),
   ]);
   return groupsOf(new Map(skipped)).map(
-    ({ topics, streams }) => `${topicsText(topics)} of ${namesText(streams)}`,
+    ({ topics, streams }) =>
+      `${topicsText(topics)} of ${namesText(streams)} in ${row}${REMARKS.get(topics[0]!) ?? ''}`,
   );
 }
 

@@ -98,9 +98,7 @@ export function comparisonOf(
   // The old version does a part of the work in an upgrade, so that counts only as a fault.
   const onNew = untestedIn(rows.filter(({ way }) => way === undefined));
   const untested = withFaultsOf(onNew, untestedIn(rows));
-  const skipped = rows.flatMap((row) =>
-    skippedTexts(untestedIn([row]), untested).map((text) => `${text} in ${row.name}`),
-  );
+  const skipped = rows.flatMap((row) => skippedTexts(row.name, untestedIn([row]), untested));
   const notTested = [...skipped, ...untestedTexts(untested)];
   return { schema: 1, result, ...about, rows: summaries, notTested };
 }

@@ -356,16 +356,19 @@ describe('the upgrade and the rollback', () => {
     expect(rowsOf([scenario], { binary: '1', upgradeTo: '2' })).toHaveLength(1);
   });
 
-  it('name the checks that only they left out', () => {
+  it.each([
+    ['the checks after the stall', ''],
+    ['redeliveries', ' (acknowledged messages came again, which a fault can explain)'],
+  ])('name %s if only they left that out', (topic, remark) => {
     const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
     const rows = rowsOf([scenario], { binary: '1', upgradeTo: '2' });
     for (const { way, cells } of rows) {
-      const untested = new Map([['A', way === 'upgrade' ? ['the checks after the stall'] : []]]);
+      const untested = new Map([['A', way === 'upgrade' ? [topic] : []]]);
       for (const cell of cells) cell.runs.push({ ...runOf({}, 1), untested });
     }
     const about = { old: '1', new: '2', config: null, runs: 1, maxRuns: 1, seed: 1, elapsedMs: 0 };
     expect(comparisonOf(rows, about).notTested).toEqual([
-      'the checks after the stall of A in a: upgrade',
+      `${topic} of A in a: upgrade${remark}`,
       "what no run tests (lockstep's docs/streams.md#what-is-not-tested)",
     ]);
   });
