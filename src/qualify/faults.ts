@@ -19,6 +19,7 @@ import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
 import type { Disturbances } from './disturbances.js';
+import { untilWorking } from './mixed-versions.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import type { TestedStream } from './stream.js';
 
@@ -54,7 +55,7 @@ export interface FaultOutcome {
 }
 
 export interface ScheduleOptions {
-  readonly plan: Pick<StreamsPlan, 'faults' | 'seed' | 'servers' | 'placeOf'>;
+  readonly plan: Pick<StreamsPlan, 'faults' | 'seed' | 'servers' | 'placeOf' | 'stallAtMostMs'>;
   readonly bed: Testbed;
   readonly admin: JetStreamAdmin;
   readonly monitor: ClusterMonitor;
@@ -87,6 +88,8 @@ export class FaultSchedule {
   readonly #options: ScheduleOptions;
   readonly #injector: ServerInjector;
   readonly #progress = new Map<string, Progress>();
+  /** Those that are due, in order. */
+  readonly #upgrades: Progress[] = [];
   #startedMs = 0;
 
   constructor(options: ScheduleOptions) {
@@ -130,7 +133,10 @@ export class FaultSchedule {
     signal.addEventListener('abort', () => this.#injector.release());
     await Promise.all(
       [...this.#progress.values()].map(async (progress) => {
-        if (await this.#untilDue(progress, signal)) await this.#inject(progress);
+        if (await this.#untilDue(progress, signal))
+          await (progress.outcome.kind === 'upgrade'
+            ? this.#upgradeInTurn(progress, signal)
+            : this.#inject(progress));
         progress.decidedMs ??= this.#now();
       }),
     );
@@ -157,6 +163,17 @@ export class FaultSchedule {
     }
     await until(() => this.#now() >= (dueAfter(before, trigger) ?? Infinity), signal);
     return !signal.aborted;
+  }
+
+  async #upgradeInTurn(progress: Progress, signal: AbortSignal): Promise<void> {
+    const { plan, streams } = this.#options;
+    const earlier = [...this.#upgrades];
+    this.#upgrades.push(progress);
+    const isOver = ({ decidedMs, atMs, overMs }: Progress): boolean =>
+      decidedMs !== null && (atMs === null || overMs !== null);
+    await until(() => earlier.every(isOver), signal);
+    if (earlier.length > 0) await untilWorking([...streams.values()], plan.stallAtMostMs, signal);
+    if (!signal.aborted) await this.#inject(progress);
   }
 
   async #inject(progress: Progress): Promise<void> {

@@ -37,7 +37,12 @@ export interface PauseRules {
 /** What a stream has to go on with, and what it is called if it does not. */
 interface Duty extends Omit<Obstacle, 'amount'> {
   readonly attempts: readonly Due[];
+  /** Whether an attempt is always under way, though it is recorded only when it ends. */
+  readonly isSteady?: boolean;
 }
+
+/** @param outlastsLoad  false: what is due at the end of the load may have to wait until limits are lifted */
+type Judge = (duties: readonly Duty[], outlastsLoad?: boolean) => Obstacle[];
 
 interface Due extends Attempt {
   /** Of a message that waits: whether it is known to stay due, also without a further attempt. */
@@ -45,9 +50,8 @@ interface Due extends Attempt {
 }
 
 export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
-  /** @param outlastsLoad  false: what is due at the end of the load may have to wait until limits are lifted */
-  const stalled = (duties: readonly Duty[], outlastsLoad = stream.origin === null): Obstacle[] =>
-    duties.flatMap(({ attempts, text, parts, ...rest }) => {
+  return judgeDuties(stream, rules, (duties, outlastsLoad = stream.origin === null) =>
+    duties.flatMap(({ attempts, text, parts, isSteady: _, ...rest }) => {
       const inCalms = rules.calms.map((calm) => rowsMs(attempts, calm, rules));
       const atEndMs = outlastsLoad
         ? Math.max(lastRowMs(attempts, rules), laterRowMs(attempts, rules))
@@ -63,7 +67,25 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
         further > 0 ? { parts: [...parts, FURTHER], amounts: { [FURTHER]: further } } : { parts };
       const found = { ...rest, ...extent, amount: Math.ceil(ms / 1_000), isFinal: true };
       return { ...found, text: `for ${duration(ms)} without a fault ${text}` };
-    });
+    }),
+  );
+}
+
+/** Whether something that the stream has to go on with has been tried in this time, and has not succeeded. */
+export function isOwing(stream: TestedStream, { fromMs, untilMs }: Span): boolean {
+  const isOpen = ({ attempts, isSteady = false }: Duty): boolean => {
+    const own = attempts.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
+    return (isSteady || own.length > 0) && own.every(({ hasFailed }) => hasFailed);
+  };
+  const open: Judge = (duties) => duties.filter(isOpen).map((each) => ({ ...each, amount: 1 }));
+  return judgeDuties(stream, { limitMs: 0, removedMs: () => Infinity }, open).length > 0;
+}
+
+function judgeDuties(
+  stream: TestedStream,
+  rules: Pick<PauseRules, 'limitMs' | 'removedMs'>,
+  stalled: Judge,
+): Obstacle[] {
   const inputs = stream.origin === null ? [stream] : stream.origins;
   const isSelected = (message: Published): boolean => stream.subjectOf(message) !== null;
   const selected = inputs.flatMap(({ ledger }) => ledger.messages).filter(isSelected);
@@ -143,7 +165,7 @@ function workloadsOf({ steps }: TestedStream, room: Room): Duty[] {
       return isTooLarge || isAnswered(each) ? { ...each, hasFailed: false } : each;
     });
     const parts = [`pauses of ${name}`];
-    return { symptom: 'unavailable', parts, text: `${name} failed`, attempts };
+    return { symptom: 'unavailable', parts, text: `${name} failed`, attempts, isSteady: true };
   });
 }
 
@@ -166,7 +188,7 @@ function updatesOf({ revisions, updates }: TestedStream): Duty[] {
 function consumersOf(
   { consumers }: TestedStream,
   due: readonly Published[],
-  { removedMs }: PauseRules,
+  { removedMs }: Pick<PauseRules, 'removedMs'>,
   endsMs: readonly number[] = [],
   heldMs: (seq: number | undefined) => number = () => 0,
 ): Duty[] {

@@ -4,7 +4,7 @@ import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
-import { pausesOf } from '../../../src/qualify/pauses.js';
+import { isOwing, pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import { NOTHING_TO_REMOVE } from '../../../src/qualify/workloads/deletes.js';
@@ -61,6 +61,10 @@ function symptomsOf(part: Part, given: Given): string[] {
 }
 
 function pausesIn(part: Part, given: Given): Obstacle[] {
+  return pausesOf(...runOf(part, given));
+}
+
+function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
   const { pause: [from, until] = [10, 70], limits, oneIn = 1, lateMsAt = () => 0 } = given;
   const { overMs = 150_000, removedMs = Infinity, reported = 10 } = given;
   const { response = 'maximum messages exceeded' } = given;
@@ -161,8 +165,28 @@ function pausesIn(part: Part, given: Given): Obstacle[] {
     lateMsAt,
     removedMs: () => removedMs,
   };
-  return pausesOf(stream, rules);
+  return [stream, rules];
 }
+
+it.each<Part>([
+  'load',
+  'subject',
+  'size',
+  'workload',
+  'delivery',
+  'redelivery',
+  'confirmation',
+  'mirror',
+])('an upgrade waits while the %s pauses, and no longer', (part) => {
+  const [stream] = runOf(part, {});
+  const owes = (untilMs: number): boolean => isOwing(stream, { fromMs: 20_000, untilMs });
+  expect([owes(30_000), owes(80_000)]).toEqual([true, false]);
+});
+
+it('and for a workload whose step has not ended', () => {
+  const [stream] = runOf('workload', {});
+  expect(isOwing(stream, { fromMs: 200_000, untilMs: 201_000 })).toBe(true);
+});
 
 const FULL = { discard: 'new', max_msgs: 10 };
 
