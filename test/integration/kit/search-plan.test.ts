@@ -10,6 +10,7 @@ import { missed, proved, type Proof } from '../../../src/kit/service/search/inje
 import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
 import type { Trial } from '../../../src/kit/service/search/report.js';
+import { sourcesMet } from '../../../src/kit/service/search/late-sources.js';
 import { missedConsumers } from '../../../src/kit/service/search/missed-consumers.js';
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
@@ -394,7 +395,7 @@ describe('the paths through a handler', () => {
       const refusals = pointsOf(baseline, 'refusePublish');
       const lists = [
         ...faults.map((fault) => pointsOf(baseline, fault).filter(({ at }) => at !== 'idle')),
-        ...[undefined, 'error', 'noLeader', 'noQuorum', 'longElection'].map((each) =>
+        ...[undefined, 'error', 'noLeader', 'noQuorum', 'longNoResponders'].map((each) =>
           refusals.filter(({ response }) => response === each),
         ),
       ];
@@ -814,6 +815,42 @@ describe('a second consumer gets the sixth message and the tenth', () => {
   it('it steps down after its first one, which may have created it', () => {
     const point = pointsOf(baseline, 'consumerStepDown').at(-1);
     expect(point).toMatchObject({ stream: 'IN', at: 'idle', hold: 7 });
+  });
+
+  it.each<[ServiceFault, (string | undefined)[]]>([
+    ['serverRestart', ['own', 'other']],
+    ['rollingRestart', [undefined]],
+  ])(
+    '%s comes again after its first one, unless no later one shows that it works',
+    (fault, servers) => {
+      const lateIn = (own: Baseline): FaultPoint[] =>
+        pointsOf(own, fault).filter(({ nth }) => nth! > 3);
+      expect(lateIn(baseline)).toEqual(
+        servers.map((server) => ({ fault, service: 'shop', at: 'idle', nth: 6, hold: 7, server })),
+      );
+      const shorter = steps.filter(({ seq }) => seq !== 10);
+      expect(lateIn(baselineOf(messages.slice(0, 9), { steps: shorter }))).toEqual([]);
+    },
+  );
+
+  it('a pass names it if it had no message before a fault of a server', () => {
+    const before = steps.filter(({ seq }) => seq! < 6);
+    expect(sourcesMet({ fault: 'rollingRestart' }, baseline, before)).toEqual({
+      tested: ['rollingRestart after shop has had a message of books: IN'],
+      notTested: ['rollingRestart after shop has had a message of refunds: IN'],
+    });
+  });
+
+  it('an idle SIGTERM follows its first one, also if another service has sent that', () => {
+    const sends = messages.map(() => 'front');
+    const idle = pointsOf({ ...baseline, sends }, 'sigterm').filter(({ at }) => at === 'idle');
+    expect(idle).toContainEqual({
+      fault: 'sigterm',
+      service: 'shop',
+      at: 'idle',
+      nth: 6,
+      hold: 10,
+    });
   });
 
   it('it steps down as late if its first one is an early message that waited for it', () => {

@@ -87,6 +87,7 @@ export function checkPoint(point: FaultPoint): void {
       'noQuorum',
       'electionEnds',
       'longElection',
+      'longNoResponders',
     ]);
     if (fault !== 'refusePublish')
       throw ruleError('arm', 'only refusePublish chooses a response: leave out response');

@@ -1,4 +1,5 @@
 /** The messages that a fault can have harmed, and lockstep's own part in what followed. */
+import { timestamp } from '../clock.js';
 import { messageKey } from '../proxy/in-hand.js';
 import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
@@ -23,10 +24,15 @@ export class Circumstances {
   readonly inShutdown: Step[] = [];
   /** The messages that services received between a lame-duck notice and the stop of that server. */
   afterNotice: readonly Step[] = [];
+  /** When the fault began; Infinity: it has not. */
+  beganMs = Infinity;
   /** The messages in hand that have had no step since. */
   #open = new Set<string>();
-  #hasBegun = false;
   #isInShutdown: (step: Step) => boolean = () => false;
+
+  get #hasBegun(): boolean {
+    return this.beganMs < Infinity;
+  }
 
   add(step: TimedStep): void {
     if (step.isLost) return;
@@ -47,7 +53,7 @@ export class Circumstances {
         service === name && INPUTS.includes(kind) && !process.isEnded;
     const finished = passing?.handling === undefined ? null : passing;
     const own = this.acknowledged.filter(({ service }) => service === name);
-    this.#hasBegun = true;
+    this.beganMs = timestamp();
     this.acknowledged = finished?.kind === 'ack' ? [...own, finished] : own;
     this.inHand = process.inHand.steps.filter(({ label }) => label !== finished?.label);
     this.#open = new Set(this.inHand.map(messageKey));

@@ -208,7 +208,9 @@ export class Coverage {
   }
 
   #withoutNotice(): string[] {
-    const restarts = this.#plan?.trials.filter(({ point }) => point.fault === 'rollingRestart');
+    const restarts = this.#plan?.trials.filter(
+      ({ point }) => point.fault === 'rollingRestart' && point.at !== 'idle',
+    );
     return restarts?.some(({ point }) => point.amidMessages !== true) ? [AFTER_NOTICE] : [];
   }
 

@@ -77,13 +77,20 @@ export interface FaultPoint {
    */
   readonly server?: 'own' | 'other';
   /**
-   * Of `refusePublish`. `noResponders`, the default: that response for 1 s, on that kind of subject. `error`: an error of
+   * Of `refusePublish`. `noResponders`, the default: that response for 1 s, on that kind of subject.
+   * `longNoResponders`: the same for 10 s. `error`: an error of
    * JetStream for that one message and its retries. `noLeader`: no response for that message, and then "no responders"
    * for 10 s. `noQuorum`: no response at all for 10 s. `electionEnds`: "no responders" for that one message
    * and its retries. `longElection`: the same for 10 s. Each applies to all instances that share the work.
    */
   readonly response?:
-    'noResponders' | 'error' | 'noLeader' | 'noQuorum' | 'electionEnds' | 'longElection';
+    | 'noResponders'
+    | 'error'
+    | 'noLeader'
+    | 'noQuorum'
+    | 'electionEnds'
+    | 'longElection'
+    | 'longNoResponders';
   /**
    * Of `sigterm`: the messages from `hold` on arrive one by one during the shutdown. Of `rollingRestart`:
    * the first of them arrives after a server's lame-duck notice. Default false.
@@ -115,7 +122,7 @@ export interface FaultPoint {
 }
 
 export function isLongRefusal({ response }: FaultPoint): boolean {
-  return response === 'noLeader' || response === 'noQuorum' || response === 'longElection';
+  return ['noLeader', 'noQuorum', 'longElection', 'longNoResponders'].includes(response ?? '');
 }
 
 /** The options of `nats.arm()`. */

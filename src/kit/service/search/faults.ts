@@ -26,6 +26,7 @@ import {
 } from './handler-points.js';
 import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
+import { alsoAfterEachSource } from './late-sources.js';
 import { alsoOnOpenConnection, withEachResponse } from './refusal-points.js';
 import { alsoAmidMessages, amidLameDuck } from './shutdown-points.js';
 import * as work from './work-points.js';
@@ -204,7 +205,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'In a third (`no leader`) it is as if the leader of the stream had crashed: ' +
       'one publish gets no response, and the others of all its instances "no responders" for 10 s. ' +
       'In a fourth (`no quorum`) none gets a response for 10 s, as if that leader had lost its quorum. ' +
-      'In a fifth (`only that message, for long`) one message and its retries get "no responders" for all 10 s. Where the last three do not apply and the handler publishes on that kind of subject again, that lasts 1 s.',
+      'In a fifth (`for long`) all get "no responders" for 10 s. ' +
+      'If the handler publishes on that kind of subject again, a sixth (`only that message`) has "no responders" for one message and its retries, for 10 s where the fifth applies.',
     shows:
       'The connection stayed open, and a request was refused or left unanswered. A pass counts them.',
     finds:
@@ -337,7 +339,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   serverRestart: row({
     frame: null,
     hits: 'server',
-    points: work.onServers,
+    points: alsoAfterEachSource(work.onServers, work.kindsOfServer),
     effect: restartServer,
     proof: servedTheService,
     happens:
@@ -349,7 +351,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   rollingRestart: row({
     frame: null,
     hits: 'server',
-    points: amidLameDuck(work.duringWork('any')),
+    points: alsoAfterEachSource(amidLameDuck(work.duringWork('any'))),
     effect: restartInTurn,
     proof: workedElsewhere,
     happens:

@@ -40,10 +40,24 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   const paths = sitesIn(inputsIn(service.steps), baseline.streams).flatMap((site) =>
     pathsOf(site, service.steps),
   );
-  const firsts = paths.map(({ steps }) => numberOf(steps[0]!) ?? 0);
+  const firsts = paths.map(({ steps }) => steps[0]!);
   // The test's last message has to follow.
-  const number = maxOf(firsts.filter((each) => each < baseline.sentByTest));
-  return [early, ...(number > early.nth ? [idleBefore(number + 1, service, baseline)] : [])];
+  const number = maxOf(
+    firsts.map((step) => numberOf(step) ?? 0).filter((each) => each < baseline.sentByTest),
+  );
+  // A message that another service or a mapping has passed on has no number, so its place has to do.
+  const inputs = inputsIn(service.steps);
+  const places = firsts.flatMap((step) =>
+    numberOf(step) === undefined ? inputs.indexOf(step) + 1 : [],
+  );
+  const nth = maxOf(places.filter((each) => each < inputs.length));
+  const numbered = number > early.nth ? idleBefore(number + 1, service, baseline) : null;
+  const isLater = nth > Math.max(early.nth, numbered?.nth ?? 0) && baseline.sentByTest > 1;
+  return [
+    early,
+    ...(numbered === null ? [] : [numbered]),
+    ...(isLater ? [{ ...early, nth, hold: baseline.sentByTest }] : []),
+  ];
 };
 
 /** The other idle points come right after a message, when a service may still work or pause. */
@@ -126,7 +140,7 @@ export const forAnExpiry: Choice = (early, service, baseline, options) => {
  * The number of the test's message by which a consumer has made its first delivery. If that delivery is
  * of an early message, that message may have waited for the consumer.
  */
-function begunWith(
+export function begunWith(
   first: Step,
   early: number,
   { steps }: KnownService,

@@ -4,6 +4,7 @@ import { triggerOf } from './faults.js';
 
 const RESPONSES = {
   noResponders: '',
+  longNoResponders: 'for long',
   error: 'error response',
   noLeader: 'no leader',
   noQuorum: 'no quorum',

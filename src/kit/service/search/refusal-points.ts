@@ -25,7 +25,11 @@ export function withEachResponse(find: PointFinder): PointFinder {
         { response: 'electionEnds' },
         followed.filter((goal) => !long.includes(goal)),
       ),
-      ...goalsWith({ response: 'longElection' }, long),
+      ...goalsWith(
+        { response: 'longElection' },
+        followed.filter((goal) => long.includes(goal)),
+      ),
+      ...goalsWith({ response: 'longNoResponders' }, long),
       ...goalsWith({ response: 'noLeader' }, long),
       ...goalsWith({ response: 'noQuorum' }, long),
     ];

@@ -15,6 +15,7 @@ import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
 import { missed, type Proof } from './injection.js';
+import { sourcesMet } from './late-sources.js';
 import { deliveryName } from './paths.js';
 import type { Progress } from './progress.js';
 import type { Trial } from './report.js';
@@ -167,12 +168,22 @@ function proofOf(
     const counts = needsWork || !isOutage(point.fault);
     const { step, circumstances } = armed!;
     const struck = step?.consumer === undefined ? circumstances.inHand : [step];
+    const before = parts.traffic.steps.filter(({ atMs }) => atMs <= circumstances.beganMs);
+    const met = FAULTS[point.fault].hits === 'server' ? sourcesMet(point, expected, before) : null;
+    const tested = [...(proof.tested ?? []), ...(met?.tested ?? [])];
     const notTested = [
       ...proof.notTested,
+      ...(met?.notTested ?? []),
       ...unseen,
       ...missedConsumers(point, expected, proof, setup.arm),
     ];
-    return { ...proof, notTested, deliveries: struck.map(deliveryName), ...(counts && { later }) };
+    return {
+      ...proof,
+      tested,
+      notTested,
+      deliveries: struck.map(deliveryName),
+      ...(counts && { later }),
+    };
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
   return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);

@@ -76,16 +76,18 @@ export const onServers: PointFinder = (setting) => {
   const { baseline } = setting;
   const atWork = duringWork('each')(setting);
   if ('cause' in atWork) return atWork;
-  const hasOther = baseline.servers > 1 && baseline.streams.length > 0;
   const idle = clientsIn(baseline)
     .flatMap((service) => idlePoint(service, baseline))
     .flatMap((point) =>
-      (hasOther ? (['own', 'other'] as const) : (['own'] as const)).map((server) => ({
-        points: [{ ...point, server }],
-      })),
+      kindsOfServer(baseline).map((kind) => ({ points: [{ ...point, ...kind }] })),
     );
   return [...atWork, ...idle];
 };
+
+export function kindsOfServer({ servers, streams }: Baseline): Point[] {
+  const hasOther = servers > 1 && streams.length > 0;
+  return hasOther ? [{ server: 'own' }, { server: 'other' }] : [{ server: 'own' }];
+}
 
 /**
  * After some work, if the test's later messages can be held back, and else before any. The list is

@@ -96,7 +96,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     {
       mistake: 'waits long, and retries for three seconds',
       checks: 'results',
-      says: "response: 'longElection'",
+      says: "response: 'longNoResponders'",
     },
     { mistake: 'gives up after two time-outs', checks: 'results', says: "response: 'noQuorum'" },
     {

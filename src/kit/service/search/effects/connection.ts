@@ -161,6 +161,7 @@ export function refusedOnOpenConnection({ refused }: Refusal, { point }: Injecti
   const [attempts, length] = [counted(refused, 'attempt'), duration(OUTAGE_MS, 0)];
   const seen = {
     noResponders: `${attempts} refused`,
+    longNoResponders: `${attempts} refused in ${length}`,
     electionEnds: `${attempts} of one message refused`,
     longElection: `${attempts} of one message refused in ${length}`,
     error: `${attempts} refused as "${ERROR.description}"`,
