@@ -166,13 +166,18 @@ export class FaultSchedule {
   }
 
   async #upgradeInTurn(progress: Progress, signal: AbortSignal): Promise<void> {
-    const { plan, streams } = this.#options;
+    const { plan, streams, disturbances } = this.#options;
     const earlier = [...this.#upgrades];
     this.#upgrades.push(progress);
     const isOver = ({ decidedMs, atMs, overMs }: Progress): boolean =>
       decidedMs !== null && (atMs === null || overMs !== null);
     await until(() => earlier.every(isOver), signal);
-    if (earlier.length > 0) await untilWorking([...streams.values()], plan.stallAtMostMs, signal);
+    if (earlier.length > 0)
+      await untilWorking(
+        [...streams.values()],
+        { limits: plan.stallAtMostMs, disturbances },
+        signal,
+      );
     if (!signal.aborted) await this.#inject(progress);
   }
 

@@ -2,7 +2,7 @@
  * Finds the stalls between two faults. The second one may end a stall, as a restart often does. A
  * stall is a row of failed attempts, so a stream that has nothing to do has none.
  */
-import { getOrInsert, maxOf, minOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf, pushAll } from '../base/collections.js';
 import { counted, duration } from '../base/text.js';
 import { FULL_REFUSAL } from './config.js';
 import type { Span } from './disturbances.js';
@@ -35,9 +35,9 @@ export interface PauseRules {
 }
 
 /** What a stream has to go on with, and what it is called if it does not. */
-interface Duty extends Omit<Obstacle, 'amount'> {
+export interface Duty extends Omit<Obstacle, 'amount'> {
   readonly attempts: readonly Due[];
-  /** Whether an attempt is always under way, though it is recorded only when it ends. */
+  /** Whether further attempts are sure to follow, unlike those on a single subject. */
   readonly isSteady?: boolean;
 }
 
@@ -71,14 +71,14 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   );
 }
 
-/** Whether something that the stream has to go on with has been tried in this time, and has not succeeded. */
-export function isOwing(stream: TestedStream, { fromMs, untilMs }: Span): boolean {
-  const isOpen = ({ attempts, isSteady = false }: Duty): boolean => {
-    const own = attempts.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
-    return (isSteady || own.length > 0) && own.every(({ hasFailed }) => hasFailed);
-  };
-  const open: Judge = (duties) => duties.filter(isOpen).map((each) => ({ ...each, amount: 1 }));
-  return judgeDuties(stream, { limitMs: 0, removedMs: () => Infinity }, open).length > 0;
+/** All that the stream has had to do so far. */
+export function dutiesOf(stream: TestedStream): Duty[] {
+  const all: Duty[] = [];
+  judgeDuties(stream, { limitMs: 0, removedMs: () => Infinity }, (duties) => {
+    pushAll(all, duties);
+    return [];
+  });
+  return all;
 }
 
 function judgeDuties(
@@ -108,7 +108,15 @@ function judgeDuties(
   const attempts = owed(due, [...advances.map(({ atMs }) => atMs), blockedMs], () => isKept);
   const staysDue = isKept && blockedMs === Infinity;
   const stuck = stalled(
-    [{ symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts }],
+    [
+      {
+        symptom: 'stuck',
+        parts: ['pauses'],
+        text: 'it copied nothing',
+        attempts,
+        isSteady: due.length > 0,
+      },
+    ],
     staysDue,
   );
   const lasts = advances.map(({ last }) => last);
@@ -142,14 +150,16 @@ function loadOf(
     for (const part of sizes.has(size) ? own : ofOthers)
       getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
   }
+  const isSteady = (part: string): boolean => part.startsWith('of ');
   return [...parts]
-    .filter(([, { length }]) => length >= FAILURES_MIN)
+    .filter(([part, { length }]) => isSteady(part) || length >= FAILURES_MIN)
     .map(([part, attempts]) => {
       return {
         symptom: 'unavailable',
         parts: ['pauses', `pauses ${part}`],
         text: `it took no message ${part}`,
         attempts,
+        isSteady: isSteady(part),
       };
     });
 }
@@ -201,6 +211,7 @@ function consumersOf(
         ...about,
         symptom: 'undelivered',
         text: `its consumer ${name} delivered nothing new`,
+        isSteady: own.length > 0,
         attempts: owed(
           own,
           [...firstDeliveriesMs, ...endsMs],

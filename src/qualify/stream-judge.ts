@@ -274,7 +274,10 @@ export class StreamJudge {
     const limitMs = this.stream.origin === null ? stallAtMostMs.others : stallAtMostMs.copies;
     const { calms, overMs } = disturbances;
     const lateMsAt = (atMs: number): number => monitor.lateMsAt(atMs);
-    return pausesOf(this.stream, { calms, overMs, limitMs, lateMsAt, removedMs });
+    const pauses = pausesOf(this.stream, { calms, overMs, limitMs, lateMsAt, removedMs });
+    const isNew = ({ parts: [own] }: Obstacle): boolean =>
+      pauses.every(({ parts, consumer }) => consumer !== undefined || parts[0] !== own);
+    return [...pauses, ...this.stream.mixedStalls.filter(isNew)];
   }
 
   #catchUp(): Promise<Obstacle | null> {

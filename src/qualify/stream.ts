@@ -47,6 +47,7 @@ import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 import { mayHaveAged, mayHaveOverflowed } from './reach.js';
 import { Revisions } from './revisions.js';
+import type { Obstacle } from './symptoms.js';
 import { StreamWatch } from './watch.js';
 import { TestedConsumer } from './workloads/consumer.js';
 import { WORKLOADS, type WorkloadName } from './workloads/list.js';
@@ -115,6 +116,8 @@ export class TestedStream {
   hasLeftovers = false;
   /** Topics for the line `not tested:` that only the run itself knows. */
   readonly untested: string[] = [];
+  /** The requests that kept failing between two upgrades. */
+  readonly mixedStalls: Obstacle[] = [];
   /** The delete markers that were read, by sequence. */
   readonly markers = new Map<number, Marker>();
   readonly #admin: JetStreamAdmin;

@@ -51,6 +51,7 @@ export const SEVERAL_BLOCKS = 'several storage blocks';
 export const LIFTED = 'the later checks within the limits';
 export const DEPARTED = 'the content of former replicas';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
+export const MIXED_VERSIONS = 'some work of two versions together';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -60,6 +61,7 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
+  [MIXED_VERSIONS, ' (it was not seen to succeed between two upgrades)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
@@ -74,7 +76,13 @@ export const SKIPPABLE = {
   contentWithinLimits: 'the content within the limits',
 } as const;
 /** Those, and the checks for which a run can have an excuse. */
-const CHECKS: readonly string[] = [...Object.values(SKIPPABLE), OVERTAKEN, SKIPPED, REPEATED];
+const CHECKS: readonly string[] = [
+  ...Object.values(SKIPPABLE),
+  OVERTAKEN,
+  SKIPPED,
+  REPEATED,
+  MIXED_VERSIONS,
+];
 /** What clients do with some streams, and no run does. */
 const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> = {
   'direct reads': ({ name }) => name.startsWith('KV_'),

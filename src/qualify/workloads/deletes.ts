@@ -50,7 +50,13 @@ interface Removal {
 
 class Deletes implements Client {
   confirmed = 0;
-  readonly load = { everyMs: 500, atOnce: 1, inARow: 20, step: () => this.#step() };
+  readonly load = {
+    everyMs: 500,
+    atOnce: 1,
+    inARow: 20,
+    step: () => this.#step(),
+    kind: () => this.#kind,
+  };
   readonly #context: Context;
   readonly #removals: Removal[] = [];
   /** The sequences that a delete did not find, while no fault could give it to a wrong leader. */
@@ -62,6 +68,7 @@ class Deletes implements Client {
   /** A purge beyond this sequence would hide how the delete of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
+  #kind: string | undefined;
   /** A purge of all subjects beyond this sequence would hide how that of one subject went. */
   #oldestPurged = Infinity;
   /** A purge of this subject would hide how that of all went. */
@@ -163,6 +170,7 @@ class Deletes implements Client {
     if (known.length === 0) return NOTHING_TO_REMOVE;
     const purges =
       !this.#allows('deny_delete') || (this.#allows('deny_purge') && prng.chance('purge', 1, 4));
+    this.#kind = purges ? 'purge' : 'delete';
     const target = prng.pick('message', prng.chance('old', 1, 4) ? known : known.slice(-LATEST));
     try {
       if (!disturbances.areOn) return await this.#removeEach(known);

@@ -43,11 +43,13 @@ class Lifecycle implements Client {
   confirmed = 0;
   readonly load = {
     everyMs: 1_000,
+    kind: () => this.#kind,
     atOnce: 1,
     inARow: 1,
     step: () => this.#step(),
   };
   readonly #context: Context;
+  #kind: string | undefined;
   readonly #assets: Asset[] = [];
   readonly #replicas: number;
   /** The consumers that it updates during the faults. */
@@ -139,6 +141,7 @@ class Lifecycle implements Client {
     if (lacking !== undefined) {
       await this.#set(this.#add(lacking), 'created');
     } else if (changed.length > 0 && prng.chance('read', 1, 3)) {
+      this.#kind = 'update a consumer';
       await prng.pick('consumer', changed).change();
     } else if (living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2))) {
       const kind = prng.chance('consumer', 2, 3) ? this.#kinds.at(-1)! : 'stream';
@@ -197,6 +200,7 @@ class Lifecycle implements Client {
 
   async #set(asset: Asset, state: string | null): Promise<void> {
     const isNew = asset.states[0] === null;
+    this.#kind = `${state === null ? 'delete' : isNew ? 'create' : 'update'} a ${asset.kind}`;
     asset.states.push(state);
     if (state === null) await this.#delete(asset);
     else asset.answer = objectOf((await this.#put(asset, state, isNew))['config']);

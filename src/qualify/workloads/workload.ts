@@ -76,6 +76,8 @@ export interface Client {
     readonly inARow?: number;
     /** Returns why it did not succeed; null: it did. */
     readonly step: () => Promise<string | null>;
+    /** What its latest step during the faults has tried to do, if its steps differ: `purge`. */
+    readonly kind?: () => string | undefined;
   };
   /**
    * From when on it has allowed the stream to remove a message. Infinite: it has not.
@@ -98,6 +100,7 @@ export interface Attempt {
   readonly hasFailed: boolean;
   /** Of a step of a workload: why it has failed. */
   readonly failure?: string;
+  readonly kind?: string;
 }
 
 /** What a reading of the stream has shown. */

@@ -4,7 +4,8 @@ import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
-import { isOwing, pausesOf } from '../../../src/qualify/pauses.js';
+import { isAwaited, noteUnmet } from '../../../src/qualify/mixed-versions.js';
+import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import { NOTHING_TO_REMOVE } from '../../../src/qualify/workloads/deletes.js';
@@ -179,13 +180,36 @@ it.each<Part>([
   'mirror',
 ])('an upgrade waits while the %s pauses, and no longer', (part) => {
   const [stream] = runOf(part, {});
-  const owes = (untilMs: number): boolean => isOwing(stream, { fromMs: 20_000, untilMs });
-  expect([owes(30_000), owes(80_000)]).toEqual([true, false]);
+  const owes = (untilMs: number): boolean => isAwaited(stream, { fromMs: 20_000, untilMs }, 60_000);
+  expect([owes(40_000), owes(80_000)]).toEqual([true, false]);
 });
 
-it('and for a workload whose step has not ended', () => {
-  const [stream] = runOf('workload', {});
-  expect(isOwing(stream, { fromMs: 200_000, untilMs: 201_000 })).toBe(true);
+function noted(stream: TestedStream, fromMs: number, limitMs: number): unknown[] {
+  const own = Object.assign(stream, { untested: [], mixedStalls: [] });
+  noteUnmet(own, { fromMs, untilMs: fromMs + 45_000 }, limitMs);
+  return [stream.mixedStalls.map(({ text }) => text), stream.untested.length > 0];
+}
+
+it('work that is not tried is awaited for a short time, and then named', () => {
+  const [stream] = runOf('load', { idleFrom: 10 });
+  const waits = (untilMs: number): boolean =>
+    isAwaited(stream, { fromMs: 20_000, untilMs }, 40_000);
+  expect([waits(30_000), waits(40_000)]).toEqual([true, false]);
+  expect(noted(stream, 20_000, 40_000)).toEqual([[], true]);
+  expect(noted(stream, 80_000, 40_000)).toEqual([[], false]);
+});
+
+it.each([
+  [10, 40_000, [['for 45 s between two upgrades deletes failed to purge'], false]],
+  [30, 40_000, [[], true]],
+  [10, Infinity, [[], true]],
+])('each %ith step is a purge that fails, with a limit of %d ms', (oneIn, limitMs, result) => {
+  const [stream] = runOf('load', { pause: [0, 0] });
+  const steps = stream.steps.get('deletes')!.map(({ atMs }, at) => {
+    return { atMs, hasFailed: at % oneIn === 0, kind: at % oneIn === 0 ? 'purge' : 'delete' };
+  });
+  stream.steps.set('deletes', steps);
+  expect(noted(stream, 0, limitMs)).toEqual(result);
 });
 
 const FULL = { discard: 'new', max_msgs: 10 };
