@@ -117,12 +117,13 @@ it.each([
   expect(own.some(({ at, delay }) => at === undefined && parseInt(delay!) < 215)).toBe(has);
 });
 
-it('two more idle SIGTERMs wait for the quiet of the test, after each kind has had a message', () => {
+it('more SIGTERMs wait for the quiet of the test, after each kind has had a message and before any', () => {
   const baseline = { ...baselineOf(work([20, 20], 'serial')), quietMs: 600 };
   const quiet = pointsOf(baseline, 'sigterm').filter((point) => point.quiet !== undefined);
   expect(quiet).toMatchObject([
     { at: 'idle', nth: 6, quiet: '600ms' },
     { nth: 6, amidMessages: true },
+    { at: 'ready', nth: 1 },
   ]);
 });
 

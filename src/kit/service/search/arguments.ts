@@ -42,8 +42,8 @@ export function checkPoint(point: FaultPoint): void {
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
   if (point.quiet !== undefined) {
     parsePositiveDuration('arm: quiet', point.quiet);
-    if (fault !== 'sigterm' || at !== 'idle')
-      throw ruleError('arm', "quiet needs fault: 'sigterm' and at: 'idle'");
+    if (fault !== 'sigterm' || (at !== 'idle' && at !== 'ready'))
+      throw ruleError('arm', "quiet needs fault: 'sigterm' and at: 'idle' or 'ready'");
   }
   for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')

@@ -306,7 +306,7 @@ export class ArmedFault {
       const triggeredMs = Date.now();
       const message =
         this.#fault.frame === null && exchange === null ? await this.#delay(service, step) : null;
-      if (this.#trigger.kind === 'idle' && exchange === null)
+      if ((this.#trigger.kind === 'idle' && exchange === null) || this.#point.quiet !== undefined)
         await this.#idleWait.beforeFault(service);
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };

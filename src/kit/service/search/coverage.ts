@@ -285,8 +285,11 @@ export class Coverage {
     if (!faults.includes('partition')) return [];
     return this.#services.flatMap(({ name, expiriesMs }) =>
       [...expiriesMs.values()]
-        .filter((ms) => ms !== Infinity && ms > longestExpiryMs(arm))
-        .map((ms) => `the expiry of a consumer of ${name} after ${duration(ms)}`),
+        .filter((ms) => ms !== Infinity)
+        .map(
+          (ms) =>
+            `the expiry of a consumer of ${name} ${ms > longestExpiryMs(arm) ? `after ${duration(ms)}` : 'before its first message'}`,
+        ),
     );
   }
 

@@ -1,5 +1,5 @@
 /** The points at the exchanges of a service with its dependencies. */
-import { minOf } from '../../../base/collections.js';
+import { maxOf, minOf } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
@@ -169,7 +169,22 @@ function usesIn(baseline: Baseline): Use[] {
         { service, dependency },
         baseline,
       );
-      return { service, dependency, handlers, background, ...loaded, ofKinds };
+      const opened = afterLastOpening(
+        paced.steps,
+        inTurn,
+        { service, dependency },
+        baseline,
+      ).filter(({ points: [own] }) =>
+        ofKinds.every(({ points: [other] }) => other!.at !== 'idle' || other!.hold !== own!.hold),
+      );
+      return {
+        service,
+        dependency,
+        handlers,
+        background,
+        ...loaded,
+        ofKinds: [...ofKinds, ...opened],
+      };
     });
   });
 }
@@ -234,6 +249,25 @@ function kindGoals(
       point && fits(point) ? { points: [{ ...where, ...point }] } : [],
     );
   });
+}
+
+/** Any path of any kind may open a connection of its own, which the earlier idle outages do not meet. */
+function afterLastOpening(
+  steps: readonly TimedStep[],
+  exchanges: readonly Exchange[],
+  { service, dependency }: Pick<Use, 'service' | 'dependency'>,
+  baseline: Baseline,
+): Goal[] {
+  const numberOf = numbersOf(baseline.paced?.services ?? baseline.services, baseline.sends);
+  const inputs = inputsIn(steps).slice(0, SAMPLE.exchanges);
+  const opening = inputs.filter((input) =>
+    exchangesFor(input, steps, exchanges).some(({ previous }) => previous === null),
+  );
+  const numbers = opening.map((step) => numberOf(step) ?? 0);
+  const number = maxOf(numbers.filter((each) => each < baseline.sentByTest));
+  // If each message opens one, none of them is kept.
+  if (number < 2 || opening.length === inputs.length) return [];
+  return [{ points: [{ ...idleBefore(number + 1, service, baseline), dependency }] }];
 }
 
 /** Whether an instance received a message before it had finished the one before. */

@@ -98,7 +98,7 @@ export interface FaultPoint {
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
-  /** Of `sigterm` at `idle`: it first waits until the services have been silent for this long, and pull again. */
+  /** Of `sigterm` at `idle` or `ready`: it first waits until the services have been silent for this long, and pull again. */
   readonly quiet?: string;
   /**
    * The test's messages from this number on wait until the fault has come and gone, so that work

@@ -258,7 +258,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: stopProcess,
     proof: stopped,
     happens:
-      'The service gets SIGTERM in each quarter of a handler (up to 40 ms: in each half), and while it is idle. ' +
+      'The service gets SIGTERM in each quarter of a handler (up to 40 ms: in each half), before its first message, and while it is idle. ' +
       'The idle one [stays down until a message is stored](#a-message-for-a-service-that-is-down), or gets messages during its shutdown.',
     shows:
       'It had not finished this message. A pass says whether it had finished all earlier ones.',

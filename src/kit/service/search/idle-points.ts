@@ -60,7 +60,10 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   ];
 };
 
-/** The other idle points come right after a message, when a service may still work or pause. */
+/**
+ * The other idle points come right after a message, when a service may still work or pause. Before its
+ * first message, it lacks what that would open or load.
+ */
 export function alsoAfterQuiet(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
@@ -77,9 +80,12 @@ export function alsoAfterQuiet(find: PointFinder): PointFinder {
           .slice(-1),
       ),
     );
+    const unused = services
+      .filter(({ name }) => idle.some(({ service }) => service === name))
+      .map(({ name, instances }): Point => ({ service: name, at: 'ready', nth: instances }));
     return [
       ...goals,
-      ...latest.map((point) => ({ points: [{ ...point, quiet: `${quietMs}ms` }] })),
+      ...[...latest, ...unused].map((point) => ({ points: [{ ...point, quiet: `${quietMs}ms` }] })),
     ];
   };
 }

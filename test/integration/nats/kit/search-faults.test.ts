@@ -110,6 +110,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'drops on stop', says: 'work 2' },
     { mistake: 'drops on stop in its second quarter', says: LOST },
     { mistake: 'hangs when idle', says: 'idle 2' },
+    { mistake: 'closes what it has not opened', says: 'ready 1, quiet for 1000ms' },
   ],
   randomKill: [
     { mistake: 'claims first', says: 'work 2' },
@@ -261,6 +262,19 @@ onServers('the faults of the search', () => {
       const { failure, lines, trials } = await search(fault, given);
       expect(lines.join('\n')).toContain(given.says);
       expect([failure?.point?.fault, trials.at(-1)?.reached]).toEqual([fault, true]);
+    });
+
+    it('a stream that a later message creates steps down then', async () => {
+      const ids = [...IDS, 'e', 'f', 'g', 'h', 'i'];
+      const { failure, lines } = await search('streamStepDown', {
+        mistake: 'creates a stream late',
+        servers: 3,
+        ids,
+      });
+      expect([failure, lines.join('\n')]).toEqual([
+        null,
+        expect.stringMatching(/^passed[^]*streamStepDown \(LATE/),
+      ]);
     });
 
     it.each<Case>([

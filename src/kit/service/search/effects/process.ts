@@ -89,7 +89,7 @@ export function endedAtWork(
   { wasInHand, wasOldest, wasBusy, label, handlerMs }: Ending,
   { service, point, step, parts }: Injection,
 ): Proof {
-  if (point.at === 'idle') {
+  if (point.at === 'idle' || point.at === 'ready') {
     const busy = `a signal to an idle ${service.group}, which always had a message in hand`;
     return wasBusy
       ? proved('the process ended', [busy])

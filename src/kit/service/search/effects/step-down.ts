@@ -1,6 +1,7 @@
 /** Moves the lead of a stream or of its consumers to another server. */
 import { plain } from '../../../../base/one-line.js';
 import { listed } from '../../../../base/text.js';
+import { poll } from '../../../../io/waits.js';
 import { isReplicated } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
 import type { Consumer } from '../../consumer.js';
@@ -14,6 +15,8 @@ import {
   type Proof,
 } from '../injection.js';
 
+const FOR_THE_STREAM = { withinMs: 30_000, everyMs: 300 };
+
 interface StepDown extends Observed {
   readonly leaders: readonly { readonly before: string; readonly after: string }[];
   /** Those of the consumers that had given a message, as `stepDownOf` words them. */
@@ -22,7 +25,21 @@ interface StepDown extends Observed {
 
 /** @internal */
 export function stepDownStream(on: Injection): Promise<StepDown> {
-  return asHarness(stepDown([on.stream(on.point.stream!)], on, () => Promise.resolve()));
+  return asHarness(
+    untilCreated(on).then(() =>
+      stepDown([on.stream(on.point.stream!)], on, () => Promise.resolve()),
+    ),
+  );
+}
+
+/** A service may create its stream at a message that is held back. */
+async function untilCreated({ point, parts, gate }: Injection): Promise<void> {
+  await poll(FOR_THE_STREAM, async () => {
+    const names = await parts.client.requestWithRetries((admin) => admin.streamNames());
+    if (parts.signal.aborted || names.includes(point.stream!)) return true;
+    gate.letOneThrough();
+    return false;
+  });
 }
 
 /** @internal */

@@ -265,6 +265,23 @@ describe('outages of a service with two kinds of message', () => {
   });
 });
 
+it.each([
+  [[5], [6]],
+  [[7], []],
+  [[1, 2, 3, 4, 5, 6, 7], []],
+])('if the messages %j open connections too, idle outages follow %j', (opening, nths) => {
+  const exchanges = onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])).map(
+    (each, at) => (opening.includes(at) ? { ...each, previous: null } : each),
+  );
+  const sends = MESSAGES.map(({ subject }) => subject);
+  const baseline = { ...baselineOf(exchanges), sends, sentByTest: 8, sentSingly: 8 };
+  const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  const late = goals
+    .flatMap(({ points }) => points)
+    .filter(({ at, nth }) => at === 'idle' && nth! > 3);
+  expect(late.map(({ nth }) => nth)).toEqual(nths);
+});
+
 it('a goodbye has no response to lose, and a response in parts is named', () => {
   const exchanges = trialOf([50, 4], 10_000, createPrng(1))
     .filter(({ nth }) => nth > 0)
