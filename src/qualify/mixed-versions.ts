@@ -6,7 +6,7 @@ import type { Disturbances, Span } from './disturbances.js';
 import { dutiesOf, type Duty } from './pauses.js';
 import type { StallLimits } from './plan.js';
 import type { TestedStream } from './stream.js';
-import { MIXED_VERSIONS } from './untested.js';
+import { MIXED_KINDS, MIXED_WORK } from './untested.js';
 
 const LOOK_EVERY_MS = 1_000;
 /** For work that comes only now and then. A stall, too, begins only with its first failure. */
@@ -15,6 +15,11 @@ const FOR_AN_ATTEMPT_MS = 15_000;
 const STEPS_MIN = 10;
 /** A request has an answer of its own, so fewer failures than those of a consumer make a stall. */
 const REQUESTS_MIN = 3;
+
+/** A duty, or its requests of one kind. */
+interface Part extends Duty {
+  readonly kind?: string;
+}
 
 /** Ends when all streams have worked. What has not is recorded as a stall, or else as not tested. */
 export async function untilWorking(
@@ -34,7 +39,7 @@ export async function untilWorking(
 
 export function isAwaited(stream: TestedStream, span: Span, limitMs: number): boolean {
   const ms = span.untilMs - span.fromMs;
-  const unmet = unmetIn(stream, span);
+  const unmet = unmetIn(stream, span).filter((duty) => !isUndrawn(duty));
   if (unmet.some(({ attempts }) => attempts.length > 0)) return ms < limitMs + FOR_AN_ATTEMPT_MS;
   const hasFewSteps = [...stream.steps.values()].some(
     (steps) => steps.filter(({ atMs }) => atMs >= span.fromMs).length < STEPS_MIN,
@@ -43,11 +48,12 @@ export function isAwaited(stream: TestedStream, span: Span, limitMs: number): bo
 }
 
 export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): void {
-  for (const { symptom, parts, text, consumer, attempts } of unmetIn(stream, span)) {
+  for (const duty of unmetIn(stream, span)) {
+    const { symptom, parts, text, consumer, attempts } = duty;
     const ms = span.untilMs - Math.min(span.untilMs, attempts[0]?.atMs ?? Infinity);
     const isRequest = symptom === 'unavailable' && consumer === undefined;
     if (!isRequest || attempts.length < REQUESTS_MIN || ms <= limitMs) {
-      stream.untested.push(MIXED_VERSIONS);
+      stream.untested.push(isUndrawn(duty) ? MIXED_KINDS : MIXED_WORK);
       continue;
     }
     const stall = { symptom, parts, amount: Math.ceil(ms / 1_000), isFinal: true };
@@ -55,8 +61,12 @@ export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): vo
   }
 }
 
+function isUndrawn({ kind, attempts }: Part): boolean {
+  return kind !== undefined && attempts.length === 0;
+}
+
 /** The duties without a success in this time, with their failures. */
-function unmetIn(stream: TestedStream, { fromMs, untilMs }: Span): Duty[] {
+function unmetIn(stream: TestedStream, { fromMs, untilMs }: Span): Part[] {
   return dutiesOf(stream)
     .flatMap(byKind)
     .flatMap((duty) => {
@@ -67,13 +77,14 @@ function unmetIn(stream: TestedStream, { fromMs, untilMs }: Span): Duty[] {
 }
 
 /** One kind of request must not stand for another. */
-function byKind(duty: Duty): Duty[] {
+function byKind(duty: Duty): Part[] {
   const kinds = new Map<string, Duty['attempts'][number][]>();
   for (const attempt of duty.attempts)
     if (attempt.kind !== undefined) getOrInsert(kinds, attempt.kind, () => []).push(attempt);
   if (kinds.size === 0) return [duty];
   return Array.from(kinds, ([kind, attempts]) => ({
     ...duty,
+    kind,
     attempts,
     text: `${duty.text} to ${kind}`,
   }));

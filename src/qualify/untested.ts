@@ -51,7 +51,8 @@ export const SEVERAL_BLOCKS = 'several storage blocks';
 export const LIFTED = 'the later checks within the limits';
 export const DEPARTED = 'the content of former replicas';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
-export const MIXED_VERSIONS = 'some work of two versions together';
+export const MIXED_WORK = 'some work between two upgrades';
+export const MIXED_KINDS = 'some kinds of request between two upgrades';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -61,7 +62,8 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
-  [MIXED_VERSIONS, ' (it was not seen to succeed between two upgrades)'],
+  [MIXED_WORK, ' (too few attempts, and none succeeded)'],
+  [MIXED_KINDS, ' (a workload did not draw them)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
@@ -81,7 +83,7 @@ const CHECKS: readonly string[] = [
   OVERTAKEN,
   SKIPPED,
   REPEATED,
-  MIXED_VERSIONS,
+  MIXED_WORK,
 ];
 /** What clients do with some streams, and no run does. */
 const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> = {

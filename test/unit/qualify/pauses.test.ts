@@ -8,6 +8,7 @@ import { isAwaited, noteUnmet } from '../../../src/qualify/mixed-versions.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
+import { MIXED_KINDS, MIXED_WORK } from '../../../src/qualify/untested.js';
 import { NOTHING_TO_REMOVE } from '../../../src/qualify/workloads/deletes.js';
 
 type Part =
@@ -187,7 +188,7 @@ it.each<Part>([
 function noted(stream: TestedStream, fromMs: number, limitMs: number): unknown[] {
   const own = Object.assign(stream, { untested: [], mixedStalls: [] });
   noteUnmet(own, { fromMs, untilMs: fromMs + 45_000 }, limitMs);
-  return [stream.mixedStalls.map(({ text }) => text), stream.untested.length > 0];
+  return [stream.mixedStalls.map(({ text }) => text), ...new Set(stream.untested)];
 }
 
 it('work that is not tried is awaited for a short time, and then named', () => {
@@ -195,14 +196,14 @@ it('work that is not tried is awaited for a short time, and then named', () => {
   const waits = (untilMs: number): boolean =>
     isAwaited(stream, { fromMs: 20_000, untilMs }, 40_000);
   expect([waits(30_000), waits(40_000)]).toEqual([true, false]);
-  expect(noted(stream, 20_000, 40_000)).toEqual([[], true]);
-  expect(noted(stream, 80_000, 40_000)).toEqual([[], false]);
+  expect(noted(stream, 20_000, 40_000)).toEqual([[], MIXED_WORK]);
+  expect(noted(stream, 80_000, 40_000)).toEqual([[]]);
 });
 
 it.each([
-  [10, 40_000, [['for 45 s between two upgrades deletes failed to purge'], false]],
-  [30, 40_000, [[], true]],
-  [10, Infinity, [[], true]],
+  [10, 40_000, [['for 45 s between two upgrades deletes failed to purge']]],
+  [30, 40_000, [[], MIXED_WORK]],
+  [10, Infinity, [[], MIXED_WORK]],
 ])('each %ith step is a purge that fails, with a limit of %d ms', (oneIn, limitMs, result) => {
   const [stream] = runOf('load', { pause: [0, 0] });
   const steps = stream.steps.get('deletes')!.map(({ atMs }, at) => {
@@ -210,6 +211,17 @@ it.each([
   });
   stream.steps.set('deletes', steps);
   expect(noted(stream, 0, limitMs)).toEqual(result);
+});
+
+it('a kind of request that is not drawn again is named, and not awaited', () => {
+  const [stream] = runOf('load', { pause: [0, 0] });
+  const steps = stream.steps.get('deletes')!;
+  stream.steps.set(
+    'deletes',
+    steps.map((step, at) => ({ ...step, kind: at === 0 ? 'purge' : 'delete' })),
+  );
+  expect(isAwaited(stream, { fromMs: 20_000, untilMs: 32_000 }, 40_000)).toBe(false);
+  expect(noted(stream, 20_000, 40_000)).toEqual([[], MIXED_KINDS]);
 });
 
 const FULL = { discard: 'new', max_msgs: 10 };
