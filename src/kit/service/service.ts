@@ -371,7 +371,9 @@ export class Service implements AsyncDisposable {
     if (hasConnected && this.server() === null) return { seen: `not connected, ${this.#tail}` };
     if (mayRetryUnseen) return { seen: 'it has just reconnected, and may retry what was lost' };
     if (mayRetryDependency) return { seen: 'a dependency has just failed, and it may retry' };
-    return awaited === null ? MET : { seen: `no response to ${plain(awaited)}` };
+    return awaited === null
+      ? MET
+      : { seen: `it may yet retry ${plain(awaited)}, whose attempt has failed` };
   }
 
   /**
