@@ -211,7 +211,7 @@ export class Runner {
     }
   }
 
-  /** Only now does a server shut down with all that it has recovered and stored, or after an upgrade. */
+  /** A shutdown can fail because of what a server has recovered or stored, so this last one is judged too. */
   async #stopInOrder(bed: Testbed): Promise<void> {
     const running = bed.servers.servers.filter(({ isUp }) => isUp);
     await unlessAborted(Promise.all(running.map((server) => server.stop())), this.#signal);

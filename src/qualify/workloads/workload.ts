@@ -76,7 +76,7 @@ export interface Client {
     readonly inARow?: number;
     /** Returns why it did not succeed; null: it did. */
     readonly step: () => Promise<string | null>;
-    /** What its latest step during the faults has tried to do, if its steps differ: `purge`. */
+    /** The request of its latest step during the faults, such as `purge`. It needs `atOnce: 1`. */
     readonly kind?: () => string | undefined;
   };
   /**

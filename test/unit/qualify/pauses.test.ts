@@ -179,7 +179,7 @@ it.each<Part>([
   'redelivery',
   'confirmation',
   'mirror',
-])('an upgrade waits while the %s pauses, and no longer', (part) => {
+])('an upgrade waits until a pause of the %s ends', (part) => {
   const [stream] = runOf(part, {});
   const owes = (untilMs: number): boolean => isAwaited(stream, { fromMs: 20_000, untilMs }, 60_000);
   expect([owes(40_000), owes(80_000)]).toEqual([true, false]);
