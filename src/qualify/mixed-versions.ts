@@ -3,7 +3,7 @@ import { getOrInsert } from '../base/collections.js';
 import { duration } from '../base/text.js';
 import { passes } from '../io/waits.js';
 import type { Disturbances, Span } from './disturbances.js';
-import { dutiesOf, type Duty } from './pauses.js';
+import { dutiesOf, type Duty } from './duties.js';
 import type { StallLimits } from './plan.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_KINDS, MIXED_WORK } from './untested.js';
@@ -67,7 +67,9 @@ function isUndrawn({ kind, attempts }: Part): boolean {
 
 /** The duties without a success in this time, with their failures. */
 function unmetIn(stream: TestedStream, { fromMs, untilMs }: Span): Part[] {
-  return dutiesOf(stream)
+  const duties = dutiesOf(stream, () => Infinity);
+  const { load, copying, workloads, updates } = duties;
+  return [...load, ...copying, ...workloads, ...duties.consumers(null), ...updates]
     .flatMap(byKind)
     .flatMap((duty) => {
       const attempts = duty.attempts.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);

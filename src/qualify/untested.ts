@@ -62,7 +62,7 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
-  [MIXED_WORK, ' (too few attempts, and none succeeded)'],
+  [MIXED_WORK, ' (it never succeeded, but was rarely tried or met a fault)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],

@@ -1,0 +1,240 @@
+/** What a stream has had to do during a run, with each attempt and its outcome. */
+import { getOrInsert } from '../base/collections.js';
+import { counted } from '../base/text.js';
+import { FULL_REFUSAL } from './config.js';
+import { SIZE_MIN, type Published } from './ledger.js';
+import { Room } from './room.js';
+import { countBelow, windowOf, type Sighting } from './sightings.js';
+import type { TestedStream } from './stream.js';
+import type { Obstacle } from './symptoms.js';
+import { NOTHING_TO_REMOVE } from './workloads/deletes.js';
+import type { Attempt } from './workloads/workload.js';
+
+/** Fewer messages can all have been removed before their turn. */
+export const FAILURES_MIN = 10;
+/** Well beyond the longest ack wait of a run. */
+export const DELIVERED_WITHIN_MS = 5_000;
+const WHOLE = 'of its load';
+
+/** What a stream has to go on with, and what it is called if it does not. */
+export interface Duty extends Omit<Obstacle, 'amount'> {
+  readonly attempts: readonly Due[];
+  /** Whether further attempts are sure to follow, unlike those on a single subject. */
+  readonly isSteady?: boolean;
+  /** Whether what is due at the end of the load may have to wait until limits are lifted. */
+  readonly endsWithLoad?: boolean;
+}
+
+export interface Due extends Attempt {
+  /** Of a message that waits: whether it is known to stay due, also without a further attempt. */
+  readonly staysDue?: boolean;
+}
+
+/** The earliest time at which a sequence can be gone. */
+export type RemovedMs = (seq: number) => number;
+
+interface Duties {
+  readonly load: readonly Duty[];
+  readonly copying: readonly Duty[];
+  readonly workloads: readonly Duty[];
+  readonly updates: readonly Duty[];
+  /**
+   * @param leadMs  for a copy that was stuck, whose consumers owe nothing while they wait for it:
+   *   a message is due this long before the copy reported it. Null: it is due once it is sent.
+   */
+  consumers(leadMs: number | null): Duty[];
+}
+
+export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
+  const inputs = stream.origin === null ? [stream] : stream.origins;
+  const isSelected = (message: Published): boolean => stream.subjectOf(message) !== null;
+  const fitting = inputs.flatMap((each) => new Room(each).fitting).filter(isSelected);
+  const stored = fitting.filter(({ seq }) => seq !== null);
+  const own = new Room(stream);
+  const updates = updatesOf(stream);
+  if (stream.origin === null) {
+    return {
+      load: loadOf(stream, fitting, own.rightlyRefused),
+      copying: [],
+      workloads: workloadsOf(stream, own),
+      updates,
+      consumers: () => consumersOf(stream, stored, removedMs),
+    };
+  }
+  // A copy does not get past a message that it refuses, and its consumers wait with it.
+  const selected = inputs.flatMap(({ ledger }) => ledger.messages).filter(isSelected);
+  const blockedMs = Math.min(own.fullFromMs, own.tooLargeFromMs(selected));
+  const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
+  const isKept = !inputs.some(({ mayLackMessages }) => mayLackMessages);
+  const endsWithLoad = !isKept || blockedMs !== Infinity;
+  const advances = advancesIn(stream);
+  const lasts = advances.map(({ last }) => last);
+  const copying: Duty = {
+    symptom: 'stuck',
+    parts: ['pauses'],
+    text: 'it copied nothing',
+    attempts: owed(due, [...advances.map(({ atMs }) => atMs), blockedMs], () => isKept),
+    isSteady: due.length > 0,
+    endsWithLoad,
+  };
+  const consumers = (leadMs: number | null): Duty[] => {
+    const heldMs = (seq = Infinity): number =>
+      leadMs === null ? 0 : (advances[countBelow(lasts, seq)]?.atMs ?? Infinity) - leadMs;
+    const all = consumersOf(stream, due, removedMs, [blockedMs], heldMs);
+    return all.map((duty) => ({ ...duty, endsWithLoad }));
+  };
+  return { load: [], copying: [copying], workloads: [], updates, consumers };
+}
+
+/** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */
+function loadOf(
+  { publisher }: TestedStream,
+  fitting: readonly Published[],
+  answered: ReadonlySet<Published>,
+): Duty[] {
+  const sizes = new Set(publisher.acceptedSizes);
+  const parts = new Map<string, Attempt[]>();
+  const known = new Set<string>();
+  const steady = new Set([WHOLE, ...Array.from(sizes, ofSize)]);
+  for (const message of fitting) {
+    const { subject, size, sentMs, seq, headerBytes } = message;
+    const hasFailed = seq === null && !answered.has(message);
+    if (headerBytes !== undefined) continue;
+    // After the load, small messages ask whether it takes any.
+    const ofOthers = size === SIZE_MIN && hasFailed ? [WHOLE] : [];
+    const own = [WHOLE, `on ${subject}`, ofSize(size)];
+    if (!known.has(subject)) own.push('on a new subject');
+    known.add(subject);
+    for (const part of sizes.has(size) ? own : ofOthers)
+      getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
+  }
+  return [...parts]
+    .filter(([part, { length }]) => steady.has(part) || length >= FAILURES_MIN)
+    .map(([part, attempts]) => {
+      return {
+        symptom: 'unavailable',
+        parts: ['pauses', `pauses ${part}`],
+        text: `it took no message ${part}`,
+        attempts,
+        isSteady: steady.has(part),
+      };
+    });
+}
+
+function ofSize(size: number): string {
+  return `of ${counted(size, 'byte')}`;
+}
+
+/** `lifecycle` publishes nothing, so no limit refuses it. */
+function workloadsOf({ steps }: TestedStream, room: Room): Duty[] {
+  const { fitsWorkloads, fullFromMs } = room;
+  const isAnswered = ({ atMs, failure = '' }: Attempt): boolean =>
+    atMs >= fullFromMs && (FULL_REFUSAL.test(failure) || failure === NOTHING_TO_REMOVE);
+  return [...steps].map(([name, own]) => {
+    const attempts = own.map((each) => {
+      const isTooLarge = name !== 'lifecycle' && !fitsWorkloads(each.atMs);
+      return isTooLarge || isAnswered(each) ? { ...each, hasFailed: false } : each;
+    });
+    const parts = [`pauses of ${name}`];
+    return { symptom: 'unavailable', parts, text: `${name} failed`, attempts, isSteady: true };
+  });
+}
+
+/** A restart can give a replica the update that it has ignored. */
+function updatesOf({ revisions, updates }: TestedStream): Duty[] {
+  const lags = [...revisions.lags].map(([server, attempts]): Duty => {
+    const text = `its copy on ${server} lacked a confirmed update`;
+    return { symptom: 'outdated', parts: ['pauses'], text, attempts };
+  });
+  // The servers may be right to refuse an update that they never take.
+  const attempts = [...updates.values()].filter((own) => own.at(-1)?.hasFailed === false).flat();
+  const parts = ['pauses of updates'];
+  return [...lags, { symptom: 'unavailable', parts, text: 'it took no update', attempts }];
+}
+
+/**
+ * @param endsMs  from then on no message is due that was sent before
+ * @param heldMs  before then a sequence is not due. Undefined: the consumer has not delivered the message.
+ */
+function consumersOf(
+  { consumers }: TestedStream,
+  due: readonly Published[],
+  removedMs: RemovedMs,
+  endsMs: readonly number[] = [],
+  heldMs: (seq: number | undefined) => number = () => 0,
+): Duty[] {
+  return consumers.flatMap((consumer): Duty[] => {
+    const { name, firstDeliveriesMs, deliveredSeqs, acknowledgements, redeliveries } = consumer;
+    const about = { consumer: name, parts: ['pauses'] };
+    const own = due.filter((message) => consumer.selects(message));
+    return [
+      {
+        ...about,
+        symptom: 'undelivered',
+        text: `its consumer ${name} delivered nothing new`,
+        isSteady: own.length > 0,
+        attempts: owed(
+          own,
+          [...firstDeliveriesMs, ...endsMs],
+          (message) => deliveredSeqs.has(message),
+          (message) => Math.max(message.sentMs, heldMs(deliveredSeqs.get(message))),
+        ),
+      },
+      ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
+        ...about,
+        symptom: 'undelivered',
+        parts: [`pauses after ${cause}`],
+        text: `its consumer ${name} delivered nothing again after ${cause}`,
+        attempts: owedAgain(attempts, removedMs),
+      })),
+      {
+        ...about,
+        symptom: 'unavailable',
+        text: `its consumer ${name} confirmed no acknowledgement`,
+        attempts: acknowledgements,
+      },
+    ];
+  });
+}
+
+/** Each message counts as a failure until there is progress. */
+function owed(
+  messages: readonly Published[],
+  progressMs: readonly number[],
+  staysDue: (message: Published) => boolean,
+  dueMs = ({ sentMs }: Published): number => sentMs,
+): Due[] {
+  return [
+    ...messages.map((each) => ({ atMs: dueMs(each), hasFailed: true, staysDue: staysDue(each) })),
+    ...progressMs.map((atMs) => ({ atMs, hasFailed: false })),
+  ];
+}
+
+/** A message that came again in the end was due all the time. Any other may have been removed or used up. */
+function owedAgain(
+  attempts: readonly (Attempt & { readonly seq: number })[],
+  removedMs: RemovedMs,
+): Due[] {
+  const cameMs = new Map(
+    attempts.flatMap((each) => (each.hasFailed ? [] : [[each.seq, each.atMs]])),
+  );
+  return attempts.flatMap(({ seq, atMs, hasFailed }) => {
+    const staysDue = (cameMs.get(seq) ?? 0) > atMs;
+    const counts = !hasFailed || staysDue || removedMs(seq) > atMs + DELIVERED_WITHIN_MS;
+    return counts ? { atMs, hasFailed, staysDue } : [];
+  });
+}
+
+/** When any copy was first seen with a later message that is no delete marker. */
+function advancesIn({ watch, markers }: TestedStream): Pick<Sighting, 'last' | 'atMs'>[] {
+  const all = [...watch.sightings.values()].flat().sort((one, other) => one.atMs - other.atMs);
+  const seqs = [...markers.keys()].sort((one, other) => one - other);
+  const advances = [];
+  let furthest = 0;
+  for (const { last, atMs } of all) {
+    const { from, to } = windowOf(seqs, { first: furthest + 1, last });
+    if (last - furthest > to - from) advances.push({ last, atMs });
+    furthest = Math.max(furthest, last);
+  }
+  return advances;
+}
