@@ -124,6 +124,8 @@ export interface Followed {
   readonly remarks: string[];
   /** Whether the test is over. A test can time out before its run has started. */
   readonly isOver: boolean;
+  /** Whether a wrong call ended the test before anything ran, so that there is nothing to keep. */
+  isBlank: boolean;
   /** Awaited after a failed test, so that the last events are written. */
   ending: Promise<unknown>;
 }
@@ -148,11 +150,12 @@ export async function follow(
   const nextError = nextErrorOf(task);
   const evidence = await Evidence.open(task);
   const remarks: string[] = [];
-  const followed = { run, evidence, remarks, isOver: false, ending: Promise.resolve() };
+  const ending = Promise.resolve();
+  const followed = { run, evidence, remarks, isOver: false, isBlank: false, ending };
   onTestFinished(async () => {
     followed.isOver = true;
     const error = nextError();
-    const isKept = error !== undefined && task.fails !== true;
+    const isKept = error !== undefined && task.fails !== true && !followed.isBlank;
     if (isKept) {
       groupOf(turn).failedSeed = seed;
       await settlesWithin(ENDING_MS, followed.ending);

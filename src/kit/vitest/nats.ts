@@ -64,6 +64,9 @@ export async function lendFixture(
     reportUntested(nats);
     return [];
   }
+  const hasBegun = nats.services.length + nats.faults.length + problems.length > 0;
+  followed.isBlank = !hasBegun && task.result?.errors?.at(-1)?.['code'] === 'usage';
+  if (followed.isBlank) return [];
   if (nats.faults.length > 0) followed.remarks.push(faultsText(nats.faults));
   for (const line of [...nats.crashed, ...nats.died]) followed.remarks.push(line);
   followed.remarks.push(`servers: ${serverText(nats.server)}`);

@@ -1,4 +1,6 @@
 /** Services that are wrong on purpose: each example finds the mistake, and its error leads there. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { onServers } from '../../support/nats/runs.js';
 import { failuresOf, UserFolder } from '../../support/user-folder.js';
@@ -34,5 +36,21 @@ onServers('examples: a wrong service is found', () => {
     expect(message).toMatch(
       /^logs: \.lockstep\/\S+: log-\w+\.txt, log-n1\.txt, log-n2\.txt, log-n3\.txt$/m,
     );
+  });
+});
+
+onServers('a wrong call', () => {
+  it('gets one line if nothing has run, and else the logs too', async () => {
+    using folder = new UserFolder();
+    const wrong = "nats.arm({ fault: 'killBeforAck' });";
+    const tests = [
+      "import { test } from 'lockstep/vitest';",
+      `test('first', ({ nats }) => { ${wrong} });`,
+      `test('later', async ({ nats }) => { await nats.inject({ reload: 'n1' }); ${wrong} });`,
+    ];
+    writeFileSync(join(folder.path, 'wrong.test.js'), tests.join('\n'));
+    const [first, later] = failuresOf(await folder.play({}, ['wrong.test.js']));
+    expect(first).toMatch(/^[^\n]*did you mean killBeforeAck\?\n +at /);
+    expect(later).toMatch(/^faults: the reload of n1 [^]*^logs: /m);
   });
 });
