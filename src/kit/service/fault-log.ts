@@ -79,6 +79,11 @@ export class FaultLog {
     return this.#faults.map((logged) => this.#textOf(logged));
   }
 
+  /** Each fault in words, with its time since the test began. */
+  moments(): { atMs: number; text: string }[] {
+    return this.#faults.map((each) => ({ atMs: each.atMs - this.zeroMs, text: nameOf(each) }));
+  }
+
   /** @param messages  those of the stream, in rising order */
   marks(stream: string, messages: readonly Stored[]): FaultMark[] {
     return this.#faults.map((logged) => {
@@ -122,7 +127,11 @@ export class FaultLog {
     return [...this.#processes, ...faults].sort((one, other) => one.atMs - other.atMs);
   }
 
-  #textOf({ fault, on, detail = '', atMs }: LoggedFault): string {
-    return `the ${fault} of ${on}${detail} at ${duration(atMs - this.zeroMs)}`;
+  #textOf(logged: LoggedFault): string {
+    return `the ${nameOf(logged)} at ${duration(logged.atMs - this.zeroMs)}`;
   }
+}
+
+function nameOf({ fault, on, detail = '' }: Injection): string {
+  return `${fault} of ${on}${detail}`;
 }

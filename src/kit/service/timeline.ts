@@ -107,6 +107,7 @@ export class Timeline {
   readonly #exchanges: readonly Exchange[];
   readonly #trigger: Step | null;
   readonly #events: readonly TimedEvent[];
+  readonly #moments: ReturnType<FaultLog['moments']>;
   readonly #remarks: readonly string[];
   readonly #endMs: number;
 
@@ -122,6 +123,7 @@ export class Timeline {
     this.#trigger = trigger;
     this.#remarks = observed.remarks ?? [];
     this.#events = [...faults.events(), ...context];
+    this.#moments = faults.moments();
     this.#endMs = timestamp() - faults.zeroMs;
   }
 
@@ -147,12 +149,7 @@ export class Timeline {
         const action = actionText(kind, { attempt, isLost, isEarly });
         return { atMs: step.atMs - this.#faults.zeroMs, text: `${step.service} ${action}` };
       });
-    const faults = this.#events.flatMap(({ atMs, body }) =>
-      body.kind === 'fault' && body.state === 'installed'
-        ? { atMs, text: `${body.fault} of ${body.slot ?? ''}` }
-        : [],
-    );
-    const rows = inOrder([...steps, ...exchanges, ...faults]).slice(0, SUMMARY_MAX);
+    const rows = inOrder([...steps, ...exchanges, ...this.#moments]).slice(0, SUMMARY_MAX);
     const lines = rows.map(
       ({ atMs, text }) => `  at ${duration(atMs, atMs < 1_000 ? 0 : 3)}: ${text}`,
     );
