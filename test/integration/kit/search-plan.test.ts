@@ -326,7 +326,7 @@ describe('publishes', () => {
   it('of each kind get a point, also if a request ends before each ack', () => {
     const nths = pointsOf(beside(polls), 'killBeforePublish').map(({ nth }) => nth);
     expect(nths).toEqual([2, 6]);
-    expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('overlap')]);
+    expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('tell them apart')]);
     expect(mixedPublishes(beside([]))).toEqual([]);
   });
 
@@ -989,9 +989,9 @@ describe('the result', () => {
     );
     const lastOf = (own: typeof steps): string | undefined =>
       resultOf(baselineOf(messages, { steps: own }), optionsOf('partition'), () => proved('')).last;
-    expect(lastOf(steps)).toMatch(/each publish on out, because some.*during the work on three/);
+    expect(lastOf(steps)).toMatch(/some publishes on out \(not all.*during the work on three/);
     expect(lastOf(steps.filter(({ atMs }) => atMs !== 900))).toContain(
-      'each publish of a handler on out',
+      "some of a handler's publishes on out",
     );
   });
 

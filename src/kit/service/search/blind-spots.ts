@@ -38,7 +38,7 @@ export function missingProcess({ name, isFunction = false }: KnownService): stri
 export function otherInstances({ name, hasSiblings }: KnownService): string[] {
   return hasSiblings
     ? [
-        `each receiver of a message after a fault other than a kill, and work during a start of ${name} (search with one instance too)`,
+        `which instance of ${name} gets a message, except after a kill, and work while one starts (search with one instance too)`,
       ]
     : [];
 }

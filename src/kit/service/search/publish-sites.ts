@@ -135,7 +135,7 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
       const lengths = runsOf(own, steps).map(({ length }) => length);
       const inHandlers = sumOf(lengths, (length) => length);
       if (own.length > 1 && inHandlers < own.length)
-        return `each publish on ${siteText(where)}, because some belong to no acknowledged message`;
+        return `some publishes on ${siteText(where)} (not all belong to an acknowledged message)`;
       const isShared = new Set(own.map(({ service }) => service)).size > 1;
       // If handlers take turns, publishes come before each end.
       const mayOverlap =
@@ -143,7 +143,7 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
         own.some((step) => (ends.get(step)?.length ?? 0) > 1) ||
         (isShared && new Set(own.map(handlerOf)).size > 1);
       return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap
-        ? `each publish of a handler on ${siteText(where)}, because they are many, vary or overlap`
+        ? `some of a handler's publishes on ${siteText(where)} (lockstep cannot tell them apart)`
         : [];
     });
   });

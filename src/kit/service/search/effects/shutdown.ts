@@ -101,7 +101,9 @@ export function metMessages(
     ...(sent > 0 && gapMs >= NAMED_FROM_MS ? [between] : []),
     ...(sent === 0 && lacking + astray > 0 ? [during] : []),
     ...(sent > 0 && lacking > 0 ? [late] : []),
-    ...(sent > 0 && mayBePassedBy ? [`${during} (other instances can have taken them)`] : []),
+    ...(sent > 0 && mayBePassedBy
+      ? [`${during} (it got none, perhaps because another instance did)`]
+      : []),
   ];
   const text = `${proof.text}, and ${counted(sent, 'message')} came during its shutdown`;
   const tested = sent === 0 || mayBePassedBy ? [] : [during];

@@ -15,7 +15,7 @@ it('messages that a sibling can have taken prove nothing', () => {
   const shutdown = { sent: 2, lacking: 0, gapMs: 30, mayBePassedBy: true } as never;
   expect(metMessages(proved('it ended'), shutdown, 'shop')).toMatchObject({
     tested: [],
-    notTested: [expect.stringContaining('other instances can have taken them')],
+    notTested: [expect.stringContaining('perhaps because another instance did')],
   });
 });
 
