@@ -10,8 +10,6 @@ import type { Obstacle } from './symptoms.js';
 import { NOTHING_TO_REMOVE } from './workloads/deletes.js';
 import type { Attempt } from './workloads/workload.js';
 
-/** Fewer messages can all have been removed before their turn. */
-export const FAILURES_MIN = 10;
 /** Well beyond the longest ack wait of a run. */
 export const DELIVERED_WITHIN_MS = 5_000;
 const WHOLE = 'of its load';
@@ -109,7 +107,7 @@ function loadOf(
       getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
   }
   return [...parts]
-    .filter(([part, { length }]) => steady.has(part) || length >= FAILURES_MIN)
+    .filter(([part, { length }]) => steady.has(part) || length > 1)
     .map(([part, attempts]) => {
       return {
         symptom: 'unavailable',

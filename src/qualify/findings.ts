@@ -36,6 +36,12 @@ export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
   return [...crashes, ...ofStreams];
 }
 
+/** What Go gave as the cause of a crash, without what differs between runs. One crash must not excuse another. */
+export function causesIn(text: string): string[] {
+  const [cause] = /\b(panic|fatal error): [^[(]*/.exec(text) ?? [];
+  return cause === undefined ? [] : [cause.replaceAll(/\S*\d\S*/g, '…').trimEnd()];
+}
+
 /** What a finding concerns: `ORDERS`, `books of ORDERS`, `the workload deletes of ORDERS` or `a server`. */
 export function subjectOf(finding: Pick<Finding, 'stream' | 'consumer' | 'workload'>): string {
   const { stream, consumer, workload } = finding;

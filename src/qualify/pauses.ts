@@ -5,17 +5,12 @@
 import { maxOf, minOf } from '../base/collections.js';
 import { duration } from '../base/text.js';
 import type { Span } from './disturbances.js';
-import {
-  DELIVERED_WITHIN_MS,
-  dutiesOf,
-  FAILURES_MIN,
-  type Due,
-  type Duty,
-  type RemovedMs,
-} from './duties.js';
+import { DELIVERED_WITHIN_MS, dutiesOf, type Due, type Duty, type RemovedMs } from './duties.js';
 import type { TestedStream } from './stream.js';
 import { partsOf, type Obstacle } from './symptoms.js';
 
+/** Fewer messages can all have been removed before their turn. */
+const FAILURES_MIN = 10;
 /** The part that counts the pauses beside the longest one. */
 const FURTHER = 'further pauses';
 

@@ -17,6 +17,7 @@ import { Blocks } from './blocks.js';
 import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
+import { causesIn } from './findings.js';
 import { Entrances } from './entrances.js';
 import { fillBlocks } from './fill.js';
 import { Inventory } from './inventory.js';
@@ -323,7 +324,7 @@ export class Runner {
   #noteCrashes({ crashes }: Testbed): void {
     for (const { server, blame, kind, text } of crashes) {
       const verdict = blame === 'cluster' ? 'violated' : 'harness';
-      this.reasons.push({ verdict, text: `${server} ${text}`, parts: [kind] });
+      this.reasons.push({ verdict, text: `${server} ${text}`, parts: [kind, ...causesIn(text)] });
       this.events.add({
         kind: 'process',
         slot: server,

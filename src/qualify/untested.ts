@@ -62,7 +62,7 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
-  [MIXED_WORK, ' (it never succeeded, but was rarely tried or met a fault)'],
+  [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
@@ -83,7 +83,7 @@ const CHECKS: readonly string[] = [
   OVERTAKEN,
   SKIPPED,
   REPEATED,
-  MIXED_WORK,
+  MIXED_KINDS,
 ];
 /** What clients do with some streams, and no run does. */
 const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> = {
@@ -170,9 +170,9 @@ export function untestedByAll(runs: Iterable<Untested>): Untested {
       // A run that has not read a stream has not made its later checks either.
       const topics = own.includes(SKIPPABLE.content) ? [...own, SKIPPABLE.afterStall] : own;
       const open = (common.get(stream) ?? topics).filter(
-        (each) => topics.includes(each) || isNeverTested(each),
+        (each) => topics.includes(each) || holdsForAll(each),
       );
-      common.set(stream, [...new Set([...open, ...topics.filter(isNeverTested)])]);
+      common.set(stream, [...new Set([...open, ...topics.filter(holdsForAll)])]);
     }
   }
   for (const [stream, topics] of common) {
@@ -186,9 +186,9 @@ export function untestedByAll(runs: Iterable<Untested>): Untested {
   return common;
 }
 
-/** A run that does not name such a topic has a stream without it. */
-function isNeverTested(topic: string): boolean {
-  return topic.startsWith(CONSUMER_KEY) || topic in NEVER_TESTED;
+/** A run that does not name a feature has a stream without it, and none makes up for the failures of another. */
+function holdsForAll(topic: string): boolean {
+  return topic === MIXED_WORK || topic.startsWith(CONSUMER_KEY) || topic in NEVER_TESTED;
 }
 
 /** The checks that the runs of this row have all left out, and that other runs have made. */

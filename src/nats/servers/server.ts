@@ -62,8 +62,8 @@ const RELOAD = { withinMs: 10_000, everyMs: 5 };
 const ANSWER_WITHIN_MS = 5_000;
 const LOOK_EVERY_MS = 5;
 const LOG_SHOWN = 400;
-/** The first line of a crash, before its long stack trace. */
-const CRASH = /^(panic|fatal error|SIG[A-Z]+): /m;
+/** The first line of a crash, before its long stack trace, or a fatal error that the server logs. */
+const CRASH = /^(panic|fatal error|SIG[A-Z]+): |^(\[\d+\] [\d/ :.]*)?\[FTL\] /m;
 
 /** Another program may take a port between its reservation and the first start. */
 const PORT_TRIES = 20;
@@ -422,11 +422,12 @@ export class NatsServer implements AsyncDisposable {
 
   async #endInOrder(signal: NodeJS.Signals, withinMs: number): Promise<void> {
     const logged = textIn(this.logFile).length;
+    const wasRunning = this.#process?.ended === null;
     const shutdown = await this.#end(signal, withinMs);
     const log = textIn(this.logFile).slice(logged).trimEnd();
     if (shutdown === 'killed') this.#noteFailure(`does not stop within ${withinMs / 1_000} s`);
-    // Before 2.11 a server exits with 1 after SIGTERM, so its log decides.
-    else if (shutdown === 'failed' && (CRASH.test(log) || !log.includes(IN_ORDER)))
+    // Before 2.11 a server exits with 1 after SIGTERM, and any may exit with 0 too soon, so its log decides.
+    else if ((wasRunning || shutdown === 'failed') && (CRASH.test(log) || !log.includes(IN_ORDER)))
       this.#noteFailure('crashed while it stopped', log);
   }
 

@@ -5,10 +5,11 @@
 import { counted, grouped } from '../../base/text.js';
 import type { Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
+import { Deck } from './deck.js';
 import { asQueue, excludes, without } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
-const LENGTH = { min: 2, max: 5 };
+const LENGTHS = [2, 3, 4, 5];
 /** The positions of a lost message: the first, and one after it. */
 const GAPS = [0, 1];
 /** A server keeps 50 open batches of a stream, each for 10 s. */
@@ -29,13 +30,21 @@ interface Batch {
 
 class Batches implements Client {
   confirmed = 0;
-  readonly load = { everyMs: EVERY_MS, atOnce: 1, step: () => this.#step() };
+  readonly load = {
+    everyMs: EVERY_MS,
+    atOnce: 1,
+    step: () => this.#step(),
+    kind: () => this.#kind,
+  };
   readonly #context: Context;
   readonly #batches: Batch[] = [];
+  readonly #lengths: Deck<number>;
+  #kind: string | undefined;
   #stepsSinceFaults = 0;
 
   constructor(context: Context) {
     this.#context = context;
+    this.#lengths = new Deck(context.prng, LENGTHS);
   }
 
   audit(seen: Seen): Obstacle[] {
@@ -66,6 +75,7 @@ class Batches implements Client {
     else if (disturbances.areOn && prng.chance('gap', 1, 8))
       this.#sendWithGap(prng.pick('lost', GAPS));
     const { messages, commit } = this.#begin(true);
+    this.#kind = `store ${messages.length + 1} messages`;
     const { message, failure } = await publisher.send(publisher.nextSubject(), commit);
     const { seq } = message;
     if (seq !== null) {
@@ -98,7 +108,8 @@ class Batches implements Client {
     const headersOf = (at: number): Record<string, string> => {
       return { 'Nats-Batch-Id': id, 'Nats-Batch-Sequence': String(at + 1) };
     };
-    const length = (lost ?? 0) + prng.between('length', LENGTH.min, LENGTH.max) - 1;
+    const drawn = isComplete ? this.#lengths.draw() : prng.pick('length', LENGTHS);
+    const length = (lost ?? 0) + drawn - 1;
     const messages = Array.from({ length }, (_, at) => at)
       .filter((at) => at !== lost)
       .map((at) => publisher.post(publisher.nextSubject(), headersOf(at)));

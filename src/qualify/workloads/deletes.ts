@@ -12,6 +12,7 @@ import { SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
 import type { Copy } from '../losses.js';
 import { proven, type Obstacle } from '../symptoms.js';
+import { Deck } from './deck.js';
 import { asQueue, hasLimits, revivedIn } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
@@ -23,6 +24,10 @@ const PURGE_SEQ_MIN = 2;
 const PURGED_AT_END = 2;
 /** A message counts as old if it was sent this long before the end of the faults. */
 const OLD_MS = 5_000;
+
+/** How often each comes in twelve steps. */
+const KINDS = { delete: 6, erase: 3, 'purge a subject': 2, purge: 1 };
+type Kind = keyof typeof KINDS;
 
 /** The failure of a step that has asked no server. */
 export const NOTHING_TO_REMOVE = 'it has no message to remove';
@@ -68,7 +73,8 @@ class Deletes implements Client {
   /** A purge beyond this sequence would hide how the delete of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
-  #kind: string | undefined;
+  readonly #kinds: Deck<Kind>;
+  #kind: Kind | undefined;
   /** A purge of all subjects beyond this sequence would hide how that of one subject went. */
   #oldestPurged = Infinity;
   /** A purge of this subject would hide how that of all went. */
@@ -76,6 +82,10 @@ class Deletes implements Client {
 
   constructor(context: Context) {
     this.#context = context;
+    const cards = Object.entries(KINDS).flatMap(([kind, count]) =>
+      Array<Kind>(count).fill(kind as Kind),
+    );
+    this.#kinds = new Deck(context.prng, cards);
   }
 
   get untested(): string[] {
@@ -168,19 +178,26 @@ class Deletes implements Client {
       ({ seq, headerBytes }) => (seq ?? 0) >= PURGE_SEQ_MIN && headerBytes === undefined,
     );
     if (known.length === 0) return NOTHING_TO_REMOVE;
-    const purges =
-      !this.#allows('deny_delete') || (this.#allows('deny_purge') && prng.chance('purge', 1, 4));
-    this.#kind = purges ? 'purge' : 'delete';
+    const kind = (this.#kind = this.#drawKind());
     const target = prng.pick('message', prng.chance('old', 1, 4) ? known : known.slice(-LATEST));
     try {
       if (!disturbances.areOn) return await this.#removeEach(known);
-      if (!purges) await this.#delete(target, prng.chance('erase', 1, 3));
-      else if (prng.chance('subject', 2, 3))
+      if (kind === 'delete' || kind === 'erase') await this.#delete(target, kind === 'erase');
+      else if (kind === 'purge a subject')
         await this.#purge(target.seq!, this.#context.subjectOf(target));
       else await this.#purge(known[prng.below('start', known.length / 2)]!.seq!, null);
       return null;
     } catch (error) {
       return toErrorData(error).message;
+    }
+  }
+
+  /** An update may deny a kind during the run. */
+  #drawKind(): Kind {
+    const [mayDelete, mayPurge] = [this.#allows('deny_delete'), this.#allows('deny_purge')];
+    for (;;) {
+      const kind = this.#kinds.draw();
+      if (kind === 'delete' || kind === 'erase' ? mayDelete : mayPurge || !mayDelete) return kind;
     }
   }
 

@@ -6,6 +6,7 @@ import { maxOf } from '../../base/collections.js';
 import { numberOf } from '../../base/json.js';
 import type { Published } from '../ledger.js';
 import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS } from '../limits.js';
+import { Deck } from './deck.js';
 import { ownSubject, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Workload } from './workload.js';
 
@@ -27,13 +28,16 @@ export const timeToLive: Workload = {
 
 class TimeToLive implements Client {
   confirmed = 0;
-  readonly load = { everyMs: 300, atOnce: 1, step: () => this.#step() };
+  readonly load = { everyMs: 300, atOnce: 1, step: () => this.#step(), kind: () => this.#kind };
   readonly #context: Context;
   /** The messages that expire during the run, with their seconds. */
   readonly #shortLived = new Map<Published | null, number>();
+  readonly #seconds: Deck<number>;
+  #kind: string | undefined;
 
   constructor(context: Context) {
     this.#context = context;
+    this.#seconds = new Deck(context.prng, [...SECONDS, LONG_SECONDS]);
   }
 
   releasedMs(_seq: number, message: Published | null): number {
@@ -62,14 +66,13 @@ class TimeToLive implements Client {
   }
 
   async #step(): Promise<string | null> {
-    const { prng, disturbances } = this.#context;
-    if (disturbances.areOn)
-      return await this.#send(prng.pick('seconds', [...SECONDS, LONG_SECONDS]));
+    if (this.#context.disturbances.areOn) return await this.#send(this.#seconds.draw());
     return (await this.#send(SECONDS[0]!)) ?? (await this.#send(LONG_SECONDS));
   }
 
   async #send(seconds: number): Promise<string | null> {
     const { configs, publisher } = this.#context;
+    this.#kind = `store a message for ${seconds} s`;
     const subject = ownSubject(configs()[0]!, `ttl${seconds}`)!;
     const { message, failure } = await publisher.send(subject, { 'Nats-TTL': `${seconds}s` });
     if (seconds !== LONG_SECONDS) this.#shortLived.set(message, seconds);

@@ -5,6 +5,7 @@ import type { FaultOutcome } from '../../../src/qualify/faults.js';
 import type { StreamResult } from '../../../src/qualify/stream-result.js';
 import { planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
 import {
+  MIXED_WORK,
   SKIPPABLE,
   untestedByAll,
   untestedOf,
@@ -236,6 +237,12 @@ describe('not tested', () => {
     for (const order of [runs, runs.toReversed()])
       expect(untestedByAll(order).get('A')).toEqual([SKIPPABLE.afterStall]);
     expect(untestedByAll([runs[0]!, runs[0]!]).get('A')).toEqual([SKIPPABLE.content]);
+  });
+
+  it('by several runs includes the work that failed between the upgrades of any', () => {
+    const runs = [[MIXED_WORK], []].map((each) => new Map([['A', each]]));
+    for (const order of [runs, runs.toReversed()])
+      expect(untestedByAll(order).get('A')).toEqual([MIXED_WORK]);
   });
 
   it('by several runs is what none of them tested', () => {

@@ -183,6 +183,8 @@ it.each<Part>([
   const [stream] = runOf(part, {});
   const owes = (untilMs: number): boolean => isAwaited(stream, { fromMs: 20_000, untilMs }, 60_000);
   expect([owes(40_000), owes(80_000)]).toEqual([true, false]);
+  // It had begun to work.
+  expect(isAwaited(stream, { fromMs: 0, untilMs: 20_000 }, 60_000)).toBe(true);
 });
 
 function noted(stream: TestedStream, fromMs: number, limitMs: number): unknown[] {
@@ -191,13 +193,44 @@ function noted(stream: TestedStream, fromMs: number, limitMs: number): unknown[]
   return [stream.mixedStalls.map(({ text }) => text), ...new Set(stream.untested)];
 }
 
-it('work that is not tried is awaited for a short time, and then named', () => {
+it('work that is not tried is named', () => {
   const [stream] = runOf('load', { idleFrom: 10 });
-  const waits = (untilMs: number): boolean =>
-    isAwaited(stream, { fromMs: 20_000, untilMs }, 40_000);
-  expect([waits(30_000), waits(40_000)]).toEqual([true, false]);
+  expect(isAwaited(stream, { fromMs: 20_000, untilMs: 35_000 }, 40_000)).toBe(false);
   expect(noted(stream, 20_000, 40_000)).toEqual([[], MIXED_WORK]);
   expect(noted(stream, 80_000, 40_000)).toEqual([[]]);
+});
+
+it('a success does not hide the failures that follow it, or those beside it', () => {
+  const withSteps = (fails: (atMs: number) => boolean): TestedStream => {
+    const [stream] = runOf('load', { pause: [0, 0] });
+    const steps = stream.steps.get('deletes')!;
+    stream.steps.set(
+      'deletes',
+      steps.map(({ atMs }) => ({ atMs, hasFailed: fails(atMs) })),
+    );
+    return stream;
+  };
+  expect(
+    noted(
+      withSteps((atMs) => atMs >= 3_000),
+      0,
+      40_000,
+    ),
+  ).toEqual([['for 42 s between two upgrades deletes failed']]);
+  expect(
+    noted(
+      withSteps((atMs) => atMs === 10_000),
+      0,
+      40_000,
+    ),
+  ).toEqual([[], MIXED_WORK]);
+  expect(
+    noted(
+      withSteps((atMs) => atMs === 1_000),
+      0,
+      40_000,
+    ),
+  ).toEqual([[]]);
 });
 
 it.each([

@@ -124,6 +124,21 @@ onServer('server: one process', () => {
     rmSync(dir, { recursive: true });
   });
 
+  it.each([
+    ['kill -9 $!; exit 0', 'crashed while it stopped'],
+    ['kill $!; wait; echo "[7] 2026/01/02 03:04:05.6 [FTL] planted"; exit 1', 'planted'],
+  ])('a stop that ends with `%s` is a crash', async (ending, words) => {
+    const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));
+    const binary = join(dir, 'nats-server');
+    // The server gets a group of its own, so that only the script gets the signal.
+    const script = `#!/bin/bash\nset -m\n'${findServer(process.env)!}' "$@" &\ntrap '${ending}' TERM\nwait`;
+    writeFileSync(binary, script, { mode: 0o755 });
+    await using server = await NatsServer.start({ binary });
+    await server.stop();
+    expect(server.failures.map(({ text }) => text)).toEqual([expect.stringContaining(words)]);
+    rmSync(dir, { recursive: true });
+  });
+
   it('ends when its parent is killed', async () => {
     const program = `
       Symbol.asyncDispose ??= Symbol('Symbol.asyncDispose');
