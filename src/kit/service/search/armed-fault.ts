@@ -52,7 +52,7 @@ const AWAIT_IT = 'await nats.settled() before the checks';
 /** What a search knows of the test, and `nats.arm()` does not. */
 export interface Expected extends Pick<
   Baseline,
-  'services' | 'streams' | 'sentByTest' | 'slowestHandlerMs' | 'heartbeats'
+  'services' | 'streams' | 'sends' | 'sentByTest' | 'slowestHandlerMs' | 'heartbeats'
 > {
   /** Of the point's exchange; null: its place alone finds it. */
   readonly shape: Shape | null;

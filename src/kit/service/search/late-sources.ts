@@ -1,4 +1,4 @@
-/** A service may begin to read a consumer or a subscription only after a later message, when the usual points of server faults are over. */
+/** A service may begin to read a source, or to write to a stream, only after a later message, when the usual points of server faults are over. */
 import { maxOf } from '../../../base/collections.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
@@ -33,34 +33,68 @@ function latePoint(service: KnownService, baseline: Baseline): Point[] {
   if (early === undefined || early.at !== undefined || service.isUnconnected) return [];
   const numberOf = numbersOf(baseline.services, baseline.sends);
   const sources = sourcesIn(inputsIn(service.steps), baseline.streams);
-  const number = maxOf(
+  const begun = maxOf(
     sources.map(({ steps }) => begunWith(steps[0]!, early.nth!, service, baseline)),
   );
+  const goOn = (number: number): boolean =>
+    sources.every(({ steps }) => steps.some((step) => (numberOf(step) ?? 0) > number));
+  const written = [...firstWrites(service, baseline).values()].filter((each) => each > begun);
+  const number = maxOf([begun, ...written.filter(goOn)]);
   const point = idleBefore(number + 1, service, baseline);
-  const goOn = sources.every(({ steps }) => steps.some((step) => (numberOf(step) ?? 0) > number));
-  return goOn && point.at === 'idle' && point.nth! > early.nth! ? [point] : [];
+  return goOn(number) && point.at === 'idle' && point.nth! > early.nth! ? [point] : [];
 }
 
 /**
- * Which sources had begun when a fault of a server came, in words.
+ * By stream of one replica, which a restart may empty: the number of the test's message for which the
+ * service first wrote to it; 0: not known.
+ */
+function firstWrites(
+  { steps }: KnownService,
+  { services, sends, streams }: Pick<Baseline, 'services' | 'sends' | 'streams'>,
+): Map<string, number> {
+  const numberOf = numbersOf(services, sends);
+  const entries = streams.flatMap(({ name, isReplicated }): [string, number][] => {
+    const at = isReplicated ? -1 : steps.findIndex((step) => isWriteTo(name, step));
+    if (at === -1) return [];
+    const end = steps
+      .slice(at)
+      .find((step) => step.handling && step.service === steps[at]!.service);
+    return [[name, (end && numberOf(end)) ?? 0]];
+  });
+  return new Map(entries);
+}
+
+function isWriteTo(name: string, { kind, stream }: Step): boolean {
+  return kind === 'publishAck' && stream === name;
+}
+
+/**
+ * Which sources and writes had begun when a fault of a server came, in words.
  *
  * @param before  the steps of the trial until then
  */
 export function sourcesMet(
   { fault, service }: FaultPoint,
-  { services, streams }: Pick<Baseline, 'services' | 'streams'>,
+  baseline: Pick<Baseline, 'services' | 'sends' | 'streams'>,
   before: readonly Step[],
 ): Required<Pick<Proof, 'tested' | 'notTested'>> {
   const met = { tested: [] as string[], notTested: [] as string[] };
-  for (const { name, steps } of services) {
-    const sources = sourcesIn(inputsIn(steps), streams);
-    if (sources.length < 2 || (fault === 'serverRestart' && name !== service)) continue;
+  const { services, streams } = baseline;
+  const note = (hasBegun: boolean, what: string): void =>
+    void met[hasBegun ? 'tested' : 'notTested'].push(`${fault} after ${what}`);
+  for (const known of services) {
+    const { name, steps } = known;
+    if (fault === 'serverRestart' && name !== service) continue;
     const instances = new Set(steps.map((step) => step.service));
-    const received = inputsIn(before).filter((step) => instances.has(step.service));
-    for (const { where } of sources) {
-      const hasBegun = received.some((step) => isAt(where, step, isDurableIn(streams, step)));
-      const text = `${fault} after ${name} has had a message of ${siteText(where)}`;
-      met[hasBegun ? 'tested' : 'notTested'].push(text);
+    const own = before.filter((step) => instances.has(step.service));
+    const sources = sourcesIn(inputsIn(steps), streams);
+    for (const { where } of sources.length < 2 ? [] : sources) {
+      const hasBegun = inputsIn(own).some((step) => isAt(where, step, isDurableIn(streams, step)));
+      note(hasBegun, `${name} has had a message of ${siteText(where)}`);
+    }
+    for (const stream of firstWrites(known, baseline).keys()) {
+      const hasBegun = own.some((step) => isWriteTo(stream, step));
+      note(hasBegun, `${name} has written to ${siteText({ stream })}`);
     }
   }
   return met;
