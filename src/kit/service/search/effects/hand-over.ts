@@ -5,6 +5,7 @@
 import { messageKey } from '../../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../../proxy/traffic.js';
 import { siblingsOf, type Injection, type Proof } from '../injection.js';
+import { isChosen, siteText } from '../sites.js';
 
 /** The unfinished messages of a process, and when it had ended. */
 interface Left {
@@ -39,7 +40,7 @@ export function withReceiver(proof: Proof, { steps, endedMs }: Left, on: Injecti
   const { name, group } = on.service;
   const isSame = on.point.sameInstance === true;
   const where = isSame ? 'the same instance' : 'another instance, before the restart';
-  const situation = `a message of a killed ${group} at ${where}`;
+  const situation = `${sourceText(struck)} that a killed ${group} has left, at ${where}`;
   const again = arrivalsSince(isSame ? endedMs : on.triggeredMs, on).find(
     (step) => messageKey(step) === messageKey(struck) && (isSame || step.service !== name),
   );
@@ -51,6 +52,12 @@ export function withReceiver(proof: Proof, { steps, endedMs }: Left, on: Injecti
         tested: [situation],
       }
     : { ...proof, notTested: [...proof.notTested, situation] };
+}
+
+/** Each consumer has its own handler and its own ack wait. */
+function sourceText({ stream, consumer = '' }: Step): string {
+  if (stream === undefined) return 'a request';
+  return `a message of ${siteText({ stream, ...(isChosen(consumer) && { consumer }) })}`;
 }
 
 /** At any instance of the team. */

@@ -26,5 +26,6 @@ it.each([
     };
     const proof = withReceiver(proved('ended'), { steps: [steps[0]!], endedMs: 50 }, on as never);
     expect([proof.text, proof.notTested.length]).toEqual([text, Number(text === 'ended')]);
+    expect(proof.tested ?? proof.notTested).toEqual([expect.stringContaining('of books: IN')]);
   },
 );
