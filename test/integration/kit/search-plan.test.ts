@@ -123,9 +123,29 @@ it('more SIGTERMs wait for the quiet of the test, after each kind has had a mess
   expect(quiet).toMatchObject([
     { at: 'idle', nth: 6, quiet: '600ms' },
     { nth: 6, amidMessages: true },
-    { at: 'ready', nth: 1 },
+    { at: 'test', nth: 1, hold: 1 },
   ]);
 });
+
+it.each([
+  [6, [8]],
+  [9, []],
+])(
+  'a stream of one replica is first written for message %i, from 0: restarts hold %j',
+  (at, holds) => {
+    const messages = work([20, 20], 'serial', () => 0);
+    const write = { service: 'shop', label: 'x', subject: 'out', stream: 'OUT', isLost: false };
+    const stored = { ...write, kind: 'publishAck', atMs: messages[at]!.beganMs + 5 } as const;
+    const steps = [...stepsOf(messages), stored].sort((one, other) => one.atMs - other.atMs);
+    const { streams, ...rest } = baselineOf(messages, { steps });
+    const baseline = { ...rest, streams: [...streams, { ...streams[0]!, name: 'OUT' }] };
+    const points = pointsOf(baseline, 'rollingRestart');
+    expect(points.slice(1).map(({ hold }) => hold)).toEqual(holds);
+    const text = 'rollingRestart after shop has written to OUT';
+    expect(sourcesMet(points[0]!, baseline, []).notTested).toEqual([text]);
+    expect(sourcesMet(points[0]!, baseline, steps).tested).toEqual([text]);
+  },
+);
 
 it.each([
   [1, []],

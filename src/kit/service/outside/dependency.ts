@@ -58,15 +58,21 @@ export class Dependency implements AsyncDisposable {
     return listener.port;
   }
 
+  /** Closes the connections of all services in an orderly way. Returns how many. */
+  closeConnections(): number {
+    const { size } = this.#passages;
+    for (const passage of this.#passages) passage.close();
+    return size;
+  }
+
   /**
-   * Closes the connections of all services in an orderly way, and stops listening for them. Returns a
+   * Closes the connections of all services, and stops listening for them. Returns a
    * function that ends this. Its errors: harness.
    */
   takeAway(): () => Promise<Absence> {
-    const closed = this.#passages.size;
     this.#isAway = true;
     for (const listener of this.#ofServices) listener.suspend();
-    for (const passage of this.#passages) passage.close();
+    const closed = this.closeConnections();
     const probes = Promise.all(this.#ofServices.map(({ port }) => refusesConnections(port)));
     return async () => {
       const isRefusing = (await probes).every(Boolean);

@@ -14,6 +14,7 @@ const FLAGS = [
   'dueAtStart',
   'staysOpen',
   'orderly',
+  'idleClose',
 ] as const;
 
 /** Errors: usage. */
@@ -40,10 +41,11 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
+  const isResting = at === 'idle' || at === 'ready';
   if (point.quiet !== undefined) {
     parsePositiveDuration('arm: quiet', point.quiet);
-    if (fault !== 'sigterm' || (at !== 'idle' && at !== 'ready'))
-      throw ruleError('arm', "quiet needs fault: 'sigterm' and at: 'idle' or 'ready'");
+    if (fault !== 'sigterm' || (!isResting && at !== 'test'))
+      throw ruleError('arm', "quiet needs fault: 'sigterm' and at: 'idle', 'ready' or 'test'");
   }
   for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')
@@ -66,6 +68,11 @@ export function checkPoint(point: FaultPoint): void {
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
   if (point.orderly === true && fault !== 'loseDependencyResponse')
     throw ruleError('arm', "orderly needs fault: 'loseDependencyResponse'");
+  if (point.idleClose === true && (fault !== 'dependencyOutage' || !isResting || point.exchange))
+    throw ruleError(
+      'arm',
+      "idleClose needs fault: 'dependencyOutage', at: 'idle' or 'ready', and no exchange",
+    );
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }

@@ -1,5 +1,5 @@
 /** The points at the exchanges of a service with its dependencies. */
-import { maxOf, minOf } from '../../../base/collections.js';
+import { minOf } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
@@ -16,6 +16,7 @@ import {
   type PointFinder,
 } from './goal.js';
 import { idleBefore } from './idle-points.js';
+import { afterOpenings } from './kept-connections.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { deliveryKey, pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
@@ -26,6 +27,8 @@ import { idlePoint } from './work-points.js';
 const EXCHANGES_MAX = 16;
 /** For each kind of message, and the same for orderly closes. Each costs the length of the outage. */
 const OUTAGES_MAX = 4;
+/** The messages after which idle connections are closed. */
+const OPENINGS_MAX = 8;
 /** How much of a long test and a long handler is looked at. */
 const SAMPLE = { messages: 20, exchanges: 500 };
 
@@ -42,6 +45,8 @@ interface Use {
   readonly underLoad: readonly Goal[];
   /** For the outages that the first kind of message does not stand for. */
   readonly ofKinds: readonly Goal[];
+  /** While it is idle after it has opened a connection. */
+  readonly opened: readonly Goal[];
 }
 
 /** The exchanges for one message, which is the nth of its source. */
@@ -88,20 +93,30 @@ export function alsoOrderly(find: PointFinder): PointFinder {
   };
 }
 
-/** At some exchanges of each kind of message and of the other work, under load, and while the service is idle. */
+/**
+ * At some exchanges of each kind of message and of the other work, under load, and while the service is idle.
+ * The errors of an outage can repair a connection, so each is also closed without one.
+ */
 export const forOutages: PointFinder = ({ baseline }) =>
-  unlessUnused(baseline, ({ service, dependency, handlers, background, underLoad, ofKinds }) => [
-    ...[...handlers, background.filter(isKnownByRequest)].flatMap((goals) =>
-      ends(goals, OUTAGES_MAX),
-    ),
-    ...underLoad,
-    ...ofKinds,
-    ...idlePoint(service, baseline).map((point) => ({ points: [{ ...point, dependency }] })),
-  ]);
+  unlessUnused(baseline, (use) => {
+    const { service, dependency, handlers, background, underLoad, ofKinds, opened } = use;
+    const idle = idlePoint(service, baseline).map((point) => ({
+      points: [{ ...point, dependency }],
+    }));
+    return [
+      ...[...handlers, background.filter(isKnownByRequest)].flatMap((goals) =>
+        ends(goals, OUTAGES_MAX),
+      ),
+      ...underLoad,
+      ...ofKinds,
+      ...idle,
+      ...goalsWith({ idleClose: true }, [...idle, ...ends(opened, OPENINGS_MAX)]),
+    ];
+  });
 
 /** The exchanges that get no point, in words. */
 export function exchangesLeftOut(baseline: Baseline): string[] {
-  return usesIn(baseline).flatMap(({ service, dependency, handlers, background }) => {
+  return usesIn(baseline).flatMap(({ service, dependency, handlers, background, opened }) => {
     const count = [...handlers, background].flatMap((goals) => goals.slice(EXCHANGES_MAX)).length;
     const between = `${service.name} with ${dependency}`;
     const isInParts = service.exchanges.some(
@@ -115,6 +130,7 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage or an orderly close at a middle exchange of ${between}`]
         : []),
+      ...(opened.length > OPENINGS_MAX ? [`an idle close of some connections of ${between}`] : []),
     ];
   });
 }
@@ -169,21 +185,28 @@ function usesIn(baseline: Baseline): Use[] {
         { service, dependency },
         baseline,
       );
-      const opened = afterLastOpening(
-        paced.steps,
-        inTurn,
-        { service, dependency },
-        baseline,
-      ).filter(({ points: [own] }) =>
-        ofKinds.every(({ points: [other] }) => other!.at !== 'idle' || other!.hold !== own!.hold),
+      const sample = new Set(inputsIn(paced.steps).slice(0, SAMPLE.exchanges));
+      const opens = (input: TimedStep): boolean =>
+        sample.has(input) &&
+        exchangesFor(input, paced.steps, inTurn).some(({ previous }) => previous === null);
+      const opened = afterOpenings(paced, opens, baseline);
+      const isNew = ({ hold = 0 }: Point): boolean =>
+        hold > 2 &&
+        ofKinds.every(({ points: [other] }) => other!.at !== 'idle' || other!.hold !== hold);
+      const isKeptFromStart = exchanges.some(
+        ({ previous }) => (previous?.atMs ?? Infinity) < exchanges[0]!.atMs,
       );
+      const ready = { service: service.name, at: 'ready', nth: service.instances } as const;
+      const goalsAt = (points: readonly Point[]): Goal[] =>
+        points.map((point) => ({ points: [{ ...point, dependency }] }));
       return {
         service,
         dependency,
         handlers,
         background,
         ...loaded,
-        ofKinds: [...ofKinds, ...opened],
+        ofKinds: [...ofKinds, ...goalsAt(opened.slice(-1).filter(isNew))],
+        opened: goalsAt([...(isKeptFromStart ? [ready] : []), ...opened]),
       };
     });
   });
@@ -249,25 +272,6 @@ function kindGoals(
       point && fits(point) ? { points: [{ ...where, ...point }] } : [],
     );
   });
-}
-
-/** Any path of any kind may open a connection of its own, which the earlier idle outages do not meet. */
-function afterLastOpening(
-  steps: readonly TimedStep[],
-  exchanges: readonly Exchange[],
-  { service, dependency }: Pick<Use, 'service' | 'dependency'>,
-  baseline: Baseline,
-): Goal[] {
-  const numberOf = numbersOf(baseline.paced?.services ?? baseline.services, baseline.sends);
-  const inputs = inputsIn(steps).slice(0, SAMPLE.exchanges);
-  const opening = inputs.filter((input) =>
-    exchangesFor(input, steps, exchanges).some(({ previous }) => previous === null),
-  );
-  const numbers = opening.map((step) => numberOf(step) ?? 0);
-  const number = maxOf(numbers.filter((each) => each < baseline.sentByTest));
-  // If each message opens one, none of them is kept.
-  if (number < 2 || opening.length === inputs.length) return [];
-  return [{ points: [{ ...idleBefore(number + 1, service, baseline), dependency }] }];
 }
 
 /** Whether an instance received a message before it had finished the one before. */

@@ -314,13 +314,13 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     withholds: 'request',
     hits: 'dependency',
     points: forOutages,
-    effect: dependency.takeAway,
-    proof: dependency.wasAway,
+    effect: dependency.interrupt,
+    proof: dependency.wasInterrupted,
     happens:
       'A dependency is away for 5 s, from one of its exchanges on, under load, and while the service is idle. ' +
-      'It closes its connections in an orderly way, and refuses new ones (`ECONNREFUSED`).',
+      'It closes its connections in an orderly way, and refuses new ones (`ECONNREFUSED`). In further trials (`idle close`) it only closes those of an idle service.',
     shows:
-      'Its port refused a connection that lockstep tried. A pass counts those that were closed, and the messages that met the outage.',
+      'Its port refused a connection that lockstep tried. A pass counts those that were closed, and the messages that met the outage. It says if no idle close found a connection.',
     finds: 'It uses up its deliveries or its pool, or connects again only after an error.',
   }),
   partition: row({

@@ -68,7 +68,7 @@ export function alsoAfterQuiet(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
     if ('cause' in goals) return goals;
-    const { services, quietMs } = setting.baseline;
+    const { services, streams, sentByTest, quietMs } = setting.baseline;
     const idle = goals.flatMap(({ points }) => points).filter(({ at }) => at === 'idle');
     const latest = services.flatMap(({ name }) =>
       [false, true].flatMap((isAmid) =>
@@ -82,7 +82,12 @@ export function alsoAfterQuiet(find: PointFinder): PointFinder {
     );
     const unused = services
       .filter(({ name }) => idle.some(({ service }) => service === name))
-      .map(({ name, instances }): Point => ({ service: name, at: 'ready', nth: instances }));
+      .map(({ name: service, instances, steps }): Point =>
+        // Only a message that waits can be stored while the service is down.
+        sentByTest > 1 && steps.some((step) => isDurableIn(streams, step))
+          ? { service, at: 'test', nth: 1, hold: 1 }
+          : { service, at: 'ready', nth: instances },
+      );
     return [
       ...goals,
       ...[...latest, ...unused].map((point) => ({ points: [{ ...point, quiet: `${quietMs}ms` }] })),

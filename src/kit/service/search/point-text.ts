@@ -45,6 +45,7 @@ export function pointText(point: FaultPoint): string {
     point.dueAtStart === true && 'due at its start',
     point.staysOpen === true && 'open connection',
     point.orderly === true && 'orderly close',
+    point.idleClose === true && 'idle close',
   ];
   return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }

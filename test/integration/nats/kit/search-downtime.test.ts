@@ -15,7 +15,7 @@ async function whileDown(
   durables: string,
   sent: string,
   more = {},
-  point: Pick<FaultPoint, 'amidMessages' | 'at'> = {},
+  point: Pick<FaultPoint, 'amidMessages' | 'at' | 'hold' | 'quiet'> = {},
 ): Promise<Proof> {
   let proof: Proof;
   const test: SearchedTest = async ({ nats }) => {
@@ -42,6 +42,13 @@ onServers('a service that is down', () => {
     await expect(whileDown(durables, sent, { DELETES: 'paid' })).rejects.toThrow(
       'seq 3: stored, but never delivered',
     );
+  });
+
+  it('before its first message, that one is stored meanwhile', async () => {
+    const stop = (env: object): Promise<Proof> =>
+      whileDown('paid', 'paid paid', env, { at: 'test', hold: 1, quiet: '300ms' });
+    expect(await stop({})).toMatchObject({ miss: null, notTested: [] });
+    await expect(stop({ DELETES: 'paid' })).rejects.toThrow('seq 1: stored, but never delivered');
   });
 
   it.each([

@@ -90,6 +90,14 @@ onServers('the search outside NATS', () => {
       ).toEqual([]);
     });
 
+    it('finds a service that only an error makes connect properly', async () => {
+      const { lines } = await searches.search(testOf('stream', 'loses its session'), {
+        only: ['dependencyOutage'],
+        outageFor: '1s',
+      });
+      expect(lines[0]).toMatch(/^failed at dependencyOutage \(.*idle close\)/);
+    });
+
     it('tries each exchange of a correct service, and gives trials side by side different indexes', async () => {
       const running = new Set<number>();
       const indexes = new Set<number>();
@@ -110,10 +118,12 @@ onServers('the search outside NATS', () => {
         .slice(1)
         .map(({ point, outcome }) => `${point!.exchange ?? point!.at!} ${outcome}`);
       expect(places).toEqual(
-        [1, 2, 3, 4, 1, 2, 3, 4, 1, 2, 3, 4, 'ready', 'idle'].map((place) => `${place} passed`),
+        [1, 2, 3, 4, 1, 2, 3, 4, 1, 2, 3, 4, 'ready', 'idle', 'idle', 'idle'].map(
+          (place) => `${place} passed`,
+        ),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 14: /.test(line))).toHaveLength(14);
+      expect(progress.filter((line) => /^\d+ of 16: /.test(line))).toHaveLength(16);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 
@@ -123,6 +133,7 @@ onServers('the search outside NATS', () => {
         const expected = {
           services: [],
           streams: [],
+          sends: [],
           sentByTest: 4,
           slowestHandlerMs: 10,
           heartbeats: [],

@@ -4,6 +4,7 @@ import { sumOf } from '../../../../base/collections.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes } from '../../../../io/waits.js';
 import { timestamp } from '../../clock.js';
+import type { Dependency } from '../../outside/dependency.js';
 import { inputsIn, type StepKind, type Traffic } from '../../proxy/traffic.js';
 import type { ArmOptions } from '../fault-point.js';
 import { isBeforeWork } from '../holds.js';
@@ -11,15 +12,20 @@ import { missed, proved, type Injection, type Observed, type Proof } from '../in
 
 /** Longer than the quick retries of most frameworks. */
 const OUTAGE = '5s';
+/** A client has seen the close by then, unless it does not look. */
+const CLOSED_WITHIN_MS = 200;
 /** After these steps nobody sends the message again. */
 const FINAL: readonly StepKind[] = ['ack', 'term', 'reply', 'message'];
 
-interface Outage extends Observed {
+interface IdleClose extends Observed {
   readonly names: readonly string[];
-  readonly lengthMs: number;
   readonly closed: number;
   /** How many of them awaited a response. */
   readonly asking: number;
+}
+
+interface Outage extends IdleClose {
+  readonly lengthMs: number;
   /** How many messages the service had in hand or received during it. */
   readonly messages: number;
   readonly isRefusing: boolean;
@@ -59,16 +65,47 @@ export function withheld(_: Observed, { exchange, point }: Injection): Proof {
 }
 
 /** @internal */
-export async function takeAway(on: Injection): Promise<Outage> {
-  const { dependencies, exchange, point, options, gate, parts, service, services } = on;
-  const wanted = exchange?.dependency ?? point.dependency;
-  const own = dependencies.filter(({ name }) => name === (wanted ?? name));
+export function interrupt(on: Injection): Promise<Outage | IdleClose> {
+  const wanted = on.exchange?.dependency ?? on.point.dependency;
+  const own = on.dependencies.filter(({ name }) => name === (wanted ?? name));
+  return on.point.idleClose === true ? closeIdle(own, on) : takeAway(own, on);
+}
+
+export function wasInterrupted(seen: Outage | IdleClose, on: Pick<Injection, 'point'>): Proof {
+  if (seen.names.length === 0) return missed('noEffect', 'the test has no such dependency');
+  return 'lengthMs' in seen ? wasAway(seen, on) : wasClosed(seen, on);
+}
+
+async function closeIdle(own: readonly Dependency[], on: Injection): Promise<IdleClose> {
+  const { parts, service } = on;
+  const fromMs = timestamp();
+  const names = own.map(({ name }) => name);
+  const asking = askingIn(on);
+  const closed = sumOf(own, (each) => each.closeConnections());
+  const injection = { fault: 'disconnect', on: service.name, detail: ` from ${listed(names)}` };
+  parts.faults.add(injection, parts.traffic.lastAcked);
+  await passes(CLOSED_WITHIN_MS, parts.signal);
+  expectRetries(on, fromMs);
+  return { endedMs: Date.now(), names, closed, asking };
+}
+
+function wasClosed(
+  { names, closed, asking }: IdleClose,
+  { point }: Pick<Injection, 'point'>,
+): Proof {
+  const text = `${counted(closed, 'connection')} closed, and none refused`;
+  const idle = `${listed(names)} closing an idle connection of ${point.service ?? 'a service'}`;
+  return closed > asking ? { ...proved(text), tested: [idle] } : proved(text, [idle]);
+}
+
+async function takeAway(own: readonly Dependency[], on: Injection): Promise<Outage> {
+  const { exchange, options, gate, parts, service, services } = on;
   const lengthMs = outageMsOf(options);
   const names = own.map(({ name }) => name);
   const fromMs = timestamp();
   const instances = services.filter(({ group }) => group === service.group);
   const inHand = instances.flatMap(({ proxies }) => proxies.observer.process.inHand.steps);
-  const asking = sumOf(services, ({ proxies }) => proxies.observer.process.asking.size);
+  const asking = askingIn(on);
   const ends = own.map((dependency) => dependency.takeAway());
   const healed = own.map(({ name }) =>
     parts.faults.add({ fault: 'outage', on: name }, parts.traffic.lastAcked),
@@ -76,9 +113,7 @@ export async function takeAway(on: Injection): Promise<Outage> {
   // An idle service meets the outage with its next message.
   if (exchange === null && (await passes(lengthMs / 10, parts.signal))) gate.letOneThrough();
   await passes(exchange === null ? 0.9 * lengthMs : lengthMs, parts.signal);
-  // No refusal can be seen, so each service may have met one at the last moment.
-  for (const { name, proxies } of services)
-    proxies.observer.process.onDependencyFailure(mayOweWork(name, parts.traffic, fromMs));
+  expectRetries(on, fromMs);
   const received = inputsIn(parts.traffic.steps).filter(
     (step) => step.atMs >= fromMs && instances.some(({ name }) => name === step.service),
   );
@@ -93,6 +128,16 @@ export async function takeAway(on: Injection): Promise<Outage> {
     messages: new Set([...inHand, ...received].map(({ label }) => label)).size,
     isRefusing: absences.every(({ isRefusing }) => isRefusing),
   };
+}
+
+function askingIn({ services }: Injection): number {
+  return sumOf(services, ({ proxies }) => proxies.observer.process.asking.size);
+}
+
+/** No error of a client can be seen, so each service may have met one at the last moment. */
+function expectRetries({ services, parts }: Injection, fromMs: number): void {
+  for (const { name, proxies } of services)
+    proxies.observer.process.onDependencyFailure(mayOweWork(name, parts.traffic, fromMs));
 }
 
 /**
@@ -115,11 +160,10 @@ export function mayOweWork(name: string, traffic: Traffic, sinceMs: number): boo
   );
 }
 
-export function wasAway(
+function wasAway(
   { names, lengthMs, closed, asking, messages, isRefusing }: Outage,
   { point }: Pick<Injection, 'point'>,
 ): Proof {
-  if (names.length === 0) return missed('noEffect', 'the test has no such dependency');
   if (!isRefusing) return missed('noEffect', `the port of ${listed(names)} refused no connection`);
   const length = duration(lengthMs, 0);
   const longer = `an outage of ${listed(names)} of more than ${length}`;

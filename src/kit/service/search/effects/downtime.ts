@@ -11,6 +11,7 @@ import {
 } from '../../../../testbed/client.js';
 import { matches } from '../../../../verify/selection.js';
 import type { Destination } from '../../test-parts.js';
+import { isAtRest } from '../fault-point.js';
 import { asHarness, type Injection, type Proof } from '../injection.js';
 import { isChosen } from '../sites.js';
 import { endProcess, stoppedAtWork, type Ending } from './process.js';
@@ -31,7 +32,8 @@ interface Stop extends Ending {
 
 /** @internal */
 export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
-  const isIdle = on.point.at === 'idle';
+  // At `ready` the test waits for its service, and has no message to store.
+  const isIdle = isAtRest(on.point) && on.point.at !== 'ready';
   const consumers = isIdle ? await asHarness(consumersOf(on)) : [];
   const keepsRuleWith = keepsRule(on);
   if (on.point.amidMessages === true) {

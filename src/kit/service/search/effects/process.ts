@@ -5,6 +5,7 @@ import { duration } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import type { Unfinished } from '../../proxy/in-hand.js';
 import type { TimedStep } from '../../proxy/traffic.js';
+import { isAtRest } from '../fault-point.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 import { cameAgain } from './redelivery.js';
 
@@ -89,7 +90,7 @@ export function endedAtWork(
   { wasInHand, wasOldest, wasBusy, label, handlerMs }: Ending,
   { service, point, step, parts }: Injection,
 ): Proof {
-  if (point.at === 'idle' || point.at === 'ready') {
+  if (isAtRest(point)) {
     const busy = `a signal to an idle ${service.group}, which always had a message in hand`;
     return wasBusy
       ? proved('the process ended', [busy])

@@ -16,6 +16,7 @@ it.each([
   ['sameInstance', { fault: 'killBeforeAck', alone: true }, { fault: 'killAfterAck', alone: true }],
   ['dueAtStart', { fault: 'killBeforeAck' }, { fault: 'randomKill' }],
   ['orderly', { fault: 'loseDependencyResponse' }, { fault: 'dependencyOutage' }],
+  ['idleClose', { fault: 'dependencyOutage', at: 'idle' }, { fault: 'dependencyOutage' }],
   ['staysOpen', { fault: 'losePublishAck' }, { fault: 'losePublish' }],
 ] as const)('%s fits %o, and not %o', (flag, fitting, other) => {
   expect(() => checkPoint({ ...fitting, [flag]: true })).not.toThrow();

@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
 import type { Exchange } from '../../../../../src/kit/service/outside/exchanges.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
-import { mayOweWork, wasAway } from '../../../../../src/kit/service/search/effects/dependency.js';
+import {
+  mayOweWork,
+  wasInterrupted,
+} from '../../../../../src/kit/service/search/effects/dependency.js';
 
 it.each([
   ['asks only in handlers, and has given its message back', ['seq 1'], 'nak', false],
@@ -19,7 +22,7 @@ it('an outage has no proof unless the port was seen to refuse', () => {
   const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages: 1, closed: 1, asking: 0 };
   const misses = [true, false].map(
     (isRefusing) =>
-      wasAway({ ...outage, isRefusing }, { point: { fault: 'dependencyOutage' } }).miss,
+      wasInterrupted({ ...outage, isRefusing }, { point: { fault: 'dependencyOutage' } }).miss,
   );
   expect(misses).toEqual([null, 'noEffect']);
 });
@@ -37,7 +40,7 @@ it.each([
     isRefusing: true,
   };
   const point = { fault: 'dependencyOutage', service: 'shop', at: 'ready', hold: 2 } as const;
-  const { notTested } = wasAway({ ...outage, messages }, { point });
+  const { notTested } = wasInterrupted({ ...outage, messages }, { point });
   expect(notTested.includes('an outage of db at the first message of shop')).toBe(isNamed);
 });
 
@@ -47,6 +50,6 @@ it.each([
 ])('an outage closes a connection while %i await a response', (asking, isNamed) => {
   const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages: 1, closed: 1, asking };
   const point = { fault: 'dependencyOutage', at: 'idle' } as const;
-  const { notTested } = wasAway({ ...outage, isRefusing: true }, { point });
+  const { notTested } = wasInterrupted({ ...outage, isRefusing: true }, { point });
   expect(notTested.includes('an outage of db that closes an idle connection')).toBe(isNamed);
 });

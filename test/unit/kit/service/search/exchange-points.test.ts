@@ -243,7 +243,9 @@ describe('outages of a service with two kinds of message', () => {
     const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
     return goals
       .flatMap(({ points }) => points)
-      .filter(({ at, exchange, hold }) => hold && !(at === 'ready' && exchange));
+      .filter(
+        ({ at, exchange, hold, idleClose }) => hold && !idleClose && !(at === 'ready' && exchange),
+      );
   }
 
   it('meet the later kind under load, and while its connection is idle', () => {
@@ -265,21 +267,46 @@ describe('outages of a service with two kinds of message', () => {
   });
 });
 
-it.each([
-  [[5], [6]],
-  [[7], []],
-  [[1, 2, 3, 4, 5, 6, 7], []],
-])('if the messages %j open connections too, idle outages follow %j', (opening, nths) => {
-  const exchanges = onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])).map(
-    (each, at) => (opening.includes(at) ? { ...each, previous: null } : each),
+describe.each(['in.a', 'passed on'])('the test sends %s', (sent) => {
+  it.each([
+    [[5], [6], [1, 3, 6]],
+    [[3, 5], [6], [1, 3, 4, 6]],
+    [[7], [], [1, 3]],
+    [[1, 2, 3, 4, 5, 6, 7], [], [3]],
+  ])(
+    'if the messages %j open connections too, outages follow %j and closes %j',
+    (opening, outages, closes) => {
+      const exchanges = onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])).map(
+        (each, at) => (opening.includes(at) ? { ...each, previous: null } : each),
+      );
+      const alone = baselineOf(exchanges);
+      const first = MESSAGES.map((each) => ({
+        ...each,
+        subject: sent,
+        receivedMs: each.receivedMs - 9,
+      }));
+      const steps = stepsOf(first, 'api').map((each) => ({
+        ...each,
+        label: `first ${each.label}`,
+      }));
+      const api = sent === 'in.a' ? [] : [{ name: 'api', steps, exchanges: [] } as never];
+      const services = [...api, ...alone.services];
+      const baseline = {
+        ...alone,
+        services,
+        paced: null,
+        sends: MESSAGES.map(() => sent),
+        sentByTest: 8,
+        sentSingly: 8,
+      };
+      const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+      const idle = goals.flatMap(({ points }) => points).filter(({ at }) => at === 'idle');
+      expect(idle.flatMap(({ nth, idleClose }) => (nth! > 3 && !idleClose ? nth : []))).toEqual(
+        outages,
+      );
+      expect(idle.flatMap(({ nth, idleClose }) => (idleClose ? nth : [])).sort()).toEqual(closes);
+    },
   );
-  const sends = MESSAGES.map(({ subject }) => subject);
-  const baseline = { ...baselineOf(exchanges), sends, sentByTest: 8, sentSingly: 8 };
-  const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
-  const late = goals
-    .flatMap(({ points }) => points)
-    .filter(({ at, nth }) => at === 'idle' && nth! > 3);
-  expect(late.map(({ nth }) => nth)).toEqual(nths);
 });
 
 it('a goodbye has no response to lose, and a response in parts is named', () => {
