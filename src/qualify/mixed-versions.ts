@@ -15,6 +15,8 @@ const TOGETHER_MS = 15_000;
 const AFTERMATH_MS = 2_000;
 /** A request has an answer of its own, so fewer failures than those of a consumer make a stall. */
 const REQUESTS_MIN = 3;
+/** The writers of a compare-and-set compete, so some lose. */
+const CONFLICT = /wrong last sequence/;
 
 /** A duty, or its requests of one kind, with the attempts between two upgrades. */
 interface Part extends Duty {
@@ -82,8 +84,11 @@ function startOf(row: readonly Due[]): number {
 
 /** A success must not hide that the servers refuse a share of the requests. */
 function hasLapsed({ symptom, attempts }: Part, { fromMs, untilMs }: Span): boolean {
-  const isLapse = ({ atMs, hasFailed }: Due): boolean =>
-    hasFailed && atMs >= fromMs + AFTERMATH_MS && atMs <= untilMs - DELIVERED_WITHIN_MS;
+  const isLapse = ({ atMs, hasFailed, failure = '' }: Due): boolean =>
+    hasFailed &&
+    !CONFLICT.test(failure) &&
+    atMs >= fromMs + AFTERMATH_MS &&
+    atMs <= untilMs - DELIVERED_WITHIN_MS;
   return symptom === 'unavailable' && attempts.some(isLapse);
 }
 

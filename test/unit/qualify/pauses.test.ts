@@ -201,12 +201,12 @@ it('work that is not tried is named', () => {
 });
 
 it('a success does not hide the failures that follow it, or those beside it', () => {
-  const withSteps = (fails: (atMs: number) => boolean): TestedStream => {
+  const withSteps = (fails: (atMs: number) => boolean, failure = ''): TestedStream => {
     const [stream] = runOf('load', { pause: [0, 0] });
     const steps = stream.steps.get('deletes')!;
     stream.steps.set(
       'deletes',
-      steps.map(({ atMs }) => ({ atMs, hasFailed: fails(atMs) })),
+      steps.map(({ atMs }) => ({ atMs, hasFailed: fails(atMs), failure })),
     );
     return stream;
   };
@@ -231,6 +231,8 @@ it('a success does not hide the failures that follow it, or those beside it', ()
       40_000,
     ),
   ).toEqual([[]]);
+  const hasLost = withSteps((atMs) => atMs === 10_000, 'wrong last sequence: 7');
+  expect(noted(hasLost, 0, 40_000)).toEqual([[]]);
 });
 
 it.each([
