@@ -16,6 +16,9 @@ import { placementOf, type Placement } from './descriptions.js';
 
 const MISCONFIGURED: readonly (number | null)[] = [API_ERROR.invalidJson, API_ERROR.invalidConfig];
 
+/** What a store says of a sequence that it lacks. Upstream: store.go and filestore.go. */
+const NOT_STORED = /no message found|stream store EOF|deleted message/;
+
 export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
   /** Also for publishing. */
   declare readonly connection: NatsConnection;
@@ -80,10 +83,9 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     return await asked.then(
       () => true,
       (error: unknown) => {
-        // A replica that is closing its store gives the same number, while the others delete.
+        // Any error of the store has that number, also that of a replica which is closing while the others delete.
         const isGone =
-          apiErrorOf(error) === deleteFailed &&
-          !/: \w+ (is )?closed/.test(toErrorData(error).message);
+          apiErrorOf(error) === deleteFailed && NOT_STORED.test(toErrorData(error).message);
         if (isGone || apiErrorOf(error) === sequenceNotFound) return false;
         throw error;
       },

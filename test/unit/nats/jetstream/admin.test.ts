@@ -48,10 +48,13 @@ it('a message is deleted, or was gone already', async () => {
   await expect(gone.deleteMessage('S', 1)).resolves.toBe(false);
 });
 
-it.each(['store is closed', 'stream closed'])('"%s" does not say that it is gone', async (why) => {
-  const closing = refusing(10_057, why);
-  await expect(closing.deleteMessage('S', 1)).rejects.toMatchObject({ code: 'originRefused' });
-});
+it.each(['store is closed', 'stream closed', 'bad file descriptor'])(
+  '"%s" does not say that it is gone',
+  async (why) => {
+    const closing = refusing(10_057, why);
+    await expect(closing.deleteMessage('S', 1)).rejects.toMatchObject({ code: 'originRefused' });
+  },
+);
 
 it('a failed delete is reported with the error of the server', async () => {
   const busy = refusing(10_008, 'JetStream system temporarily unavailable');
