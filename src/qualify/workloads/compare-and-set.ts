@@ -199,7 +199,8 @@ class CompareAndSet implements Client {
     const writes = [...(triesWrong ? [...later, ...wrong] : []), revision];
     const sent = await Promise.all(writes.map((expected) => this.#send(key, expected)));
     if (triesWrong && later.length > 0) this.#borrowed.add(sent[0]!.message);
-    return sent.at(-1)!.failure;
+    const unanswered = sent.find(({ failure, isRefused }) => failure !== null && !isRefused);
+    return (unanswered ?? sent.at(-1)!).failure;
   }
 
   async #send(

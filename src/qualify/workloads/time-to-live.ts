@@ -34,6 +34,8 @@ class TimeToLive implements Client {
   readonly #shortLived = new Map<Published | null, number>();
   readonly #seconds: Deck<number>;
   #kind: string | undefined;
+  /** The times that only the first step after the faults has, until it succeeds. */
+  readonly #unproved = new Set(SECONDS.slice(1));
 
   constructor(context: Context) {
     this.#context = context;
@@ -67,6 +69,11 @@ class TimeToLive implements Client {
 
   async #step(): Promise<string | null> {
     if (this.#context.disturbances.areOn) return await this.#send(this.#seconds.draw());
+    for (const seconds of this.#unproved) {
+      const failure = await this.#send(seconds);
+      if (failure !== null) return failure;
+      this.#unproved.delete(seconds);
+    }
     return (await this.#send(SECONDS[0]!)) ?? (await this.#send(LONG_SECONDS));
   }
 
