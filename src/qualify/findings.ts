@@ -36,9 +36,9 @@ export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
   return [...crashes, ...ofStreams];
 }
 
-/** What Go gave as the cause of a crash, without what differs between runs. One crash must not excuse another. */
+/** What the log gave as the cause of a crash, without what differs between runs. One crash must not excuse another. */
 export function causesIn(text: string): string[] {
-  const [cause] = /\b(panic|fatal error): [^[(]*/.exec(text) ?? [];
+  const [cause] = /(\b(panic|fatal error|SIG[A-Z]+):|\[FTL\]) .*/.exec(text) ?? [];
   return cause === undefined ? [] : [cause.replaceAll(/\S*\d\S*/g, '…').trimEnd()];
 }
 

@@ -203,12 +203,12 @@ export function skippedTexts(row: string, some: Untested, all: Untested): string
   );
 }
 
-/** What `some` runs did not test, apart from the faults that the rest of `all` had. */
+/** What `some` runs did not test, apart from the faults that the rest of `all` had, and what holds for all. */
 export function withFaultsOf(some: Untested, all: Untested): Untested {
   return new Map(
     [...all].map(([stream, topics]) => {
       const isOpen = (topic: string): boolean => topics.includes(topic) || !FAULTS.includes(topic);
-      return [stream, some.get(stream)?.filter(isOpen) ?? topics];
+      return [stream, [...new Set([...(some.get(stream) ?? []).filter(isOpen), ...topics])]];
     }),
   );
 }

@@ -99,7 +99,10 @@ export function comparisonOf(
   const onNew = untestedIn(rows.filter(({ way }) => way === undefined));
   const untested = withFaultsOf(onNew, untestedIn(rows));
   const skipped = rows.flatMap((row) => skippedTexts(row.name, untestedIn([row]), untested));
-  const notTested = [...skipped, ...untestedTexts(untested)];
+  const hidden = summaries
+    .filter(({ cells }) => cells.at(-1)!.symptoms.includes('crashed'))
+    .map(({ name }) => `a further crash in ${name} (one that both versions have can hide it)`);
+  const notTested = [...hidden, ...skipped, ...untestedTexts(untested)];
   return { schema: 1, result, ...about, rows: summaries, notTested };
 }
 

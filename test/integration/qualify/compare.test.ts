@@ -18,6 +18,7 @@ import { comparisonPage } from '../../../src/qualify/report/pages.js';
 import { gapOf, type StreamsSummary } from '../../../src/qualify/run.js';
 import { assess, type Outcome, type Pair } from '../../../src/qualify/significance.js';
 import { UNJUDGED } from '../../../src/qualify/stream-result.js';
+import { MIXED_WORK } from '../../../src/qualify/untested.js';
 
 /** The amounts of one run by symptom, or the reason why it decided nothing. */
 type Version = (prng: Prng, seed: number) => Partial<Record<Finding['symptom'], number>> | string;
@@ -356,6 +357,17 @@ describe('the upgrade and the rollback', () => {
     expect(rowsOf([scenario], { binary: '1', upgradeTo: '2' })).toHaveLength(1);
   });
 
+  it('name the work that has failed between two of their upgrades', () => {
+    const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
+    const rows = rowsOf([scenario], { binary: '1', upgradeTo: '2' });
+    for (const { way, cells } of rows) {
+      const untested = new Map([['A', way === 'upgrade' ? [MIXED_WORK] : []]]);
+      for (const cell of cells) cell.runs.push({ ...runOf({}, 1), untested });
+    }
+    const about = { old: '1', new: '2', config: null, runs: 1, maxRuns: 1, seed: 1, elapsedMs: 0 };
+    expect(comparisonOf(rows, about).notTested[0]).toContain(MIXED_WORK);
+  });
+
   it.each([
     ['the checks after the stall', ''],
     ['redeliveries', ' (acknowledged messages came again, which a fault can explain)'],
@@ -455,6 +467,12 @@ it('runs that were apart in time do not make a row pass, however many there are'
   const old: Version = () => (runs++ < 20 ? { behind: 1 } : {});
   const next: Version = () => ({ behind: 1 });
   expect((await simulate({ old, next, runsBoth: false, runs: 20 })).result).toBe('worse');
+});
+
+it('a crash that both versions have is named, because it can hide another', async () => {
+  const crashes: Version = () => ({ crashed: 1 });
+  const { result, notTested } = await simulate({ old: crashes, next: crashes });
+  expect([result, notTested[0]]).toEqual(['no worse', expect.stringContaining('a further crash')]);
 });
 
 it('a pass names its seeds, and ends with what was not tested', async () => {
