@@ -26,6 +26,8 @@ export interface Duty extends Omit<Obstacle, 'amount'> {
 export interface Due extends Attempt {
   /** Of a message that waits: whether it is known to stay due, also without a further attempt. */
   readonly staysDue?: boolean;
+  /** Of a success of a copy: by how many sequences it has advanced. */
+  readonly copied?: number;
 }
 
 /** The earliest time at which a sequence can be gone. */
@@ -71,7 +73,12 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     symptom: 'stuck',
     parts: ['pauses'],
     text: 'it copied nothing',
-    attempts: owed(due, [...advances.map(({ atMs }) => atMs), blockedMs], () => isKept),
+    attempts: [
+      ...owed(due, [blockedMs], () => isKept),
+      ...advances.map(({ atMs, last }, at) => {
+        return { atMs, hasFailed: false, copied: last - (lasts[at - 1] ?? 0) };
+      }),
+    ],
     isSteady: due.length > 0,
     endsWithLoad,
   };

@@ -1,7 +1,8 @@
 /** A rolling upgrade is over too soon to show a stall of two versions together, so each step waits for work. */
-import { getOrInsert, maxOf, minOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
 import { duration } from '../base/text.js';
 import { passes } from '../io/waits.js';
+import { refusingLimits } from './config.js';
 import type { Disturbances, Span } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Due, type Duty } from './duties.js';
 import type { StallLimits } from './plan.js';
@@ -15,6 +16,8 @@ const TOGETHER_MS = 15_000;
 const AFTERMATH_MS = 2_000;
 /** A request has an answer of its own, so fewer failures than those of a consumer make a stall. */
 const REQUESTS_MIN = 3;
+/** Failures between successes belong together if they are no further apart, and this many make a stall. */
+const LAPSES = { apartMs: 10_000, countMin: 10 };
 /** The writers of a compare-and-set compete, so some lose. */
 const CONFLICT = /wrong last sequence/;
 
@@ -46,28 +49,41 @@ export function isAwaited(stream: TestedStream, span: Span, limitMs: number): bo
   // Short stalls can follow one another for ever.
   if (span.untilMs - span.fromMs >= 2 * forAStallMs) return false;
   return partsIn(stream, span).some((part) => {
-    const row = openRowOf(part, span);
     // A subject that met the upgrade itself may not come again.
     const counts = ({ atMs }: Due): boolean =>
       part.isSteady === true || atMs >= span.fromMs + AFTERMATH_MS;
-    return row.some(counts) && span.untilMs - startOf(row) < forAStallMs;
+    const rows = [openRowOf(part, span), recurringIn(part, span, stream)];
+    return (
+      rows.some((row) => row.some(counts)) && span.untilMs - startOf(rows.flat()) < forAStallMs
+    );
   });
 }
 
 export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): void {
   for (const part of partsIn(stream, span)) {
-    const { symptom, parts, text, consumer, attempts, kind, isSteady = false } = part;
-    const row = openRowOf(part, span);
-    const ms = span.untilMs - startOf(row);
-    const isRequest = symptom === 'unavailable' && consumer === undefined;
-    if (isRequest && row.length >= REQUESTS_MIN && ms > limitMs) {
-      const stall = { symptom, parts, amount: Math.ceil(ms / 1_000), isFinal: true };
+    const { symptom, parts, text, attempts, kind, isSteady = false } = part;
+    const open = openRowOf(part, span);
+    const candidates = [
+      { row: open, countMin: REQUESTS_MIN, how: '' },
+      { row: recurringIn(part, span, stream), countMin: LAPSES.countMin, how: ', again and again' },
+    ];
+    const stall = candidates.find(
+      ({ row, countMin }) => row.length >= countMin && span.untilMs - startOf(row) > limitMs,
+    );
+    if (stall !== undefined && isRequest(part)) {
+      const ms = span.untilMs - startOf(stall.row);
+      const found = { symptom, parts, amount: Math.ceil(ms / 1_000), isFinal: true };
       const when = `for ${duration(ms)} between two upgrades`;
-      stream.mixedStalls.push({ ...stall, text: `${when} ${text}` });
-    } else if (row.length > 0 || hasLapsed(part, span)) stream.untested.push(MIXED_WORK);
+      stream.mixedStalls.push({ ...found, text: `${when} ${text}${stall.how}` });
+    } else if (open.length > 0 || lapsesOf(part, span).length > 0 || lags(part, span))
+      stream.untested.push(MIXED_WORK);
     else if (isSteady && attempts.length === 0)
       stream.untested.push(kind === undefined ? MIXED_WORK : MIXED_KINDS);
   }
+}
+
+function isRequest({ symptom, consumer }: Part): boolean {
+  return symptom === 'unavailable' && consumer === undefined;
 }
 
 /** The failures after its last success. The list is empty if those may only be under way. */
@@ -82,14 +98,38 @@ function startOf(row: readonly Due[]): number {
   return minOf(row.map(({ atMs }) => atMs));
 }
 
-/** A success must not hide that the servers refuse a share of the requests. */
-function hasLapsed({ symptom, attempts }: Part, { fromMs, untilMs }: Span): boolean {
-  const isLapse = ({ atMs, hasFailed, failure = '' }: Due): boolean =>
-    hasFailed &&
-    !CONFLICT.test(failure) &&
-    atMs >= fromMs + AFTERMATH_MS &&
-    atMs <= untilMs - DELIVERED_WITHIN_MS;
-  return symptom === 'unavailable' && attempts.some(isLapse);
+/** The failures that neither the upgrade explains, nor that they are still under way. */
+function settledIn({ attempts }: Part, { fromMs, untilMs }: Span): Due[] {
+  return attempts.filter(
+    ({ atMs, hasFailed }) =>
+      hasFailed && atMs >= fromMs + AFTERMATH_MS && atMs <= untilMs - DELIVERED_WITHIN_MS,
+  );
+}
+
+/** A success must not hide a request that has failed, or a message that has not been delivered. */
+function lapsesOf(part: Part, span: Span): Due[] {
+  return settledIn(part, span).filter(({ failure = '', staysDue }) =>
+    part.symptom === 'unavailable'
+      ? !CONFLICT.test(failure)
+      : part.symptom === 'undelivered' && staysDue === false,
+  );
+}
+
+/** The lapses of a request that still go on. A stream that is full at times has a right to them. */
+function recurringIn(part: Part, span: Span, { revisions }: TestedStream): Due[] {
+  if (!isRequest(part) || revisions.configs.some((config) => refusingLimits(config).size > 0))
+    return [];
+  const lapses = lapsesOf(part, span).sort((one, other) => one.atMs - other.atMs);
+  const last = lapses.findLastIndex(
+    ({ atMs }, at) => (lapses[at + 1]?.atMs ?? span.untilMs) - atMs > LAPSES.apartMs,
+  );
+  return lapses.slice(last + 1);
+}
+
+/** Whether a copy has taken fewer messages than were due. */
+function lags(part: Part, span: Span): boolean {
+  const copied = sumOf(part.attempts, ({ copied = 0 }) => copied);
+  return part.symptom === 'stuck' && copied < settledIn(part, span).length;
 }
 
 function partsIn(stream: TestedStream, { fromMs, untilMs }: Span): Part[] {

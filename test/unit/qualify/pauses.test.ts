@@ -129,7 +129,7 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
     origin: part === 'mirror' ? origin : null,
     origins: [origin],
     hasMarkers: false,
-    revisions: { lags: new Map([['n1', attempts('update')]]) },
+    revisions: { configs: [{ name: 'S', ...limits }], lags: new Map([['n1', attempts('update')]]) },
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
     watch: {
       sightings: new Map([
@@ -231,6 +231,11 @@ it('a success does not hide the failures that follow it, or those beside it', ()
       40_000,
     ),
   ).toEqual([[]]);
+  const everySecond = withSteps((atMs) => atMs % 2_000 === 0);
+  expect(isAwaited(everySecond, { fromMs: 0, untilMs: 21_000 }, 40_000)).toBe(true);
+  expect(noted(everySecond, 0, 40_000)).toEqual([
+    ['for 43 s between two upgrades deletes failed, again and again'],
+  ]);
   const hasLost = withSteps((atMs) => atMs === 10_000, 'wrong last sequence: 7');
   expect(noted(hasLost, 0, 40_000)).toEqual([[]]);
 });
@@ -257,6 +262,22 @@ it('a kind of request that is not drawn again is named, and not awaited', () => 
   );
   expect(isAwaited(stream, { fromMs: 20_000, untilMs: 32_000 }, 40_000)).toBe(false);
   expect(noted(stream, 20_000, 40_000)).toEqual([[], MIXED_KINDS]);
+});
+
+it('a consumer that delivers only some messages is named, and so is a copy that falls behind', () => {
+  const [stream] = runOf('load', { pause: [0, 0] });
+  const delivered = stream.consumers[0]!.deliveredSeqs as Map<Published, number>;
+  delivered.delete(stream.ledger.messages[20]!);
+  expect(noted(stream, 0, 40_000)).toEqual([[], MIXED_WORK]);
+  for (const [share, result] of [
+    [1, [[]]],
+    [0.5, [[], MIXED_WORK]],
+  ] as const) {
+    const [copy] = runOf('mirror', { pause: [0, 0] });
+    for (const each of copy.watch.sightings.get('n1')!)
+      Object.assign(each, { last: Math.ceil(share * each.last) });
+    expect(noted(copy, 0, 40_000)).toEqual(result);
+  }
 });
 
 const FULL = { discard: 'new', max_msgs: 10 };
