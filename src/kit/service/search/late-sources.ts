@@ -1,6 +1,6 @@
 /** A service may begin to read a source, or to write to a stream, only after a later message, when the usual points of server faults are over. */
 import { maxOf } from '../../../base/collections.js';
-import { inputsIn, type Step } from '../proxy/traffic.js';
+import { INPUTS, inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { FaultPoint } from './fault-point.js';
 import type { Point, PointFinder } from './goal.js';
@@ -49,10 +49,11 @@ function latePoint(service: KnownService, baseline: Baseline): Point[] {
  * service first wrote to it; 0: not known.
  */
 function firstWrites(
-  { steps }: KnownService,
+  { steps: all }: KnownService,
   { services, sends, streams }: Pick<Baseline, 'services' | 'sends' | 'streams'>,
 ): Map<string, number> {
   const numberOf = numbersOf(services, sends);
+  const steps = sinceFirstInput(all);
   const entries = streams.flatMap(({ name, isReplicated }): [string, number][] => {
     const at = isReplicated ? -1 : steps.findIndex((step) => isWriteTo(name, step));
     if (at === -1) return [];
@@ -62,6 +63,12 @@ function firstWrites(
     return [[name, (end && numberOf(end)) ?? 0]];
   });
   return new Map(entries);
+}
+
+/** A write at the start of a service must not stand for those of its handlers. */
+function sinceFirstInput<S extends Step>(steps: readonly S[]): readonly S[] {
+  const at = steps.findIndex(({ kind }) => INPUTS.includes(kind));
+  return at === -1 ? [] : steps.slice(at);
 }
 
 function isWriteTo(name: string, { kind, stream }: Step): boolean {
@@ -93,7 +100,7 @@ export function sourcesMet(
       note(hasBegun, `${name} has had a message of ${siteText(where)}`);
     }
     for (const stream of firstWrites(known, baseline).keys()) {
-      const hasBegun = own.some((step) => isWriteTo(stream, step));
+      const hasBegun = sinceFirstInput(own).some((step) => isWriteTo(stream, step));
       note(hasBegun, `${name} has written to ${siteText({ stream })}`);
     }
   }
