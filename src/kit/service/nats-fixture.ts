@@ -258,6 +258,7 @@ export class NatsFixture implements AsyncDisposable {
     if (parts.signal.aborted) await service[Symbol.asyncDispose]();
     await service.start();
     parts.traffic.readyMs.set(name, timestamp());
+    parts.traffic.sentAtReady.set(name, parts.traffic.sentByTest);
     await this.#armed?.onReady(service);
     return service;
   }

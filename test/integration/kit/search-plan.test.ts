@@ -125,6 +125,8 @@ it('more SIGTERMs wait for the quiet of the test, after each kind has had a mess
     { nth: 6, amidMessages: true },
     { at: 'test', nth: 1, hold: 1 },
   ]);
+  const late = baselineOf(work([20, 20], 'serial'), { sentBefore: 10 });
+  expect(pointsOf(late, 'sigterm').map(({ at }) => at)).not.toContain('test');
 });
 
 it.each([
@@ -136,7 +138,9 @@ it.each([
     const messages = work([20, 20], 'serial', () => 0);
     const write = { service: 'shop', label: 'x', subject: 'out', stream: 'OUT', isLost: false };
     const stored = { ...write, kind: 'publishAck', atMs: messages[at]!.beganMs + 5 } as const;
-    const steps = [...stepsOf(messages), stored].sort((one, other) => one.atMs - other.atMs);
+    const steps = [{ ...stored, atMs: -1 }, ...stepsOf(messages), stored].sort(
+      (one, other) => one.atMs - other.atMs,
+    );
     const { streams, ...rest } = baselineOf(messages, { steps });
     const baseline = { ...rest, streams: [...streams, { ...streams[0]!, name: 'OUT' }] };
     const points = pointsOf(baseline, 'rollingRestart');

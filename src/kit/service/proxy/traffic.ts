@@ -86,6 +86,8 @@ export class Traffic {
   readonly exchanges = new Exchanges();
   /** When each instance of a service was first ready. */
   readonly readyMs = new Map<string, number>();
+  /** By service: how many messages the test had sent by then. */
+  readonly sentAtReady = new Map<string, number>();
   readonly ownRemovals = new OwnRemovals((name) => this.stream(name));
   /** By reply subject. */
   readonly requests = new Map<string, OpenRequest>();

@@ -3,7 +3,13 @@ import { ruleError } from '../../../base/errors.js';
 import { isObject } from '../../../base/json.js';
 import { parseCount, parsePositiveDuration } from '../../../base/units.js';
 import { checkKeys, nearest, refusal } from '../../../io/usage-errors.js';
-import { ARM_OPTIONS, TRIGGERS, type ArmOptions, type FaultPoint } from './fault-point.js';
+import {
+  ARM_OPTIONS,
+  isAtRest,
+  TRIGGERS,
+  type ArmOptions,
+  type FaultPoint,
+} from './fault-point.js';
 import { FAULTS, leavesMessage, SERVICE_FAULTS } from './faults.js';
 
 const NAMES = ['service', 'stream', 'consumer', 'subject', 'dependency'] as const;
@@ -41,11 +47,14 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
-  const isResting = at === 'idle' || at === 'ready';
   if (point.quiet !== undefined) {
     parsePositiveDuration('arm: quiet', point.quiet);
-    if (fault !== 'sigterm' || (!isResting && at !== 'test'))
-      throw ruleError('arm', "quiet needs fault: 'sigterm' and at: 'idle', 'ready' or 'test'");
+    const mayWait = fault === 'sigterm' || point.idleClose === true;
+    if (!mayWait || (at !== 'idle' && at !== 'ready' && at !== 'test'))
+      throw ruleError(
+        'arm',
+        "quiet needs fault: 'sigterm' or idleClose: true, and at: 'idle', 'ready' or 'test'",
+      );
   }
   for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')
@@ -68,10 +77,13 @@ export function checkPoint(point: FaultPoint): void {
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
   if (point.orderly === true && fault !== 'loseDependencyResponse')
     throw ruleError('arm', "orderly needs fault: 'loseDependencyResponse'");
-  if (point.idleClose === true && (fault !== 'dependencyOutage' || !isResting || point.exchange))
+  if (
+    point.idleClose === true &&
+    (fault !== 'dependencyOutage' || !isAtRest(point) || point.exchange)
+  )
     throw ruleError(
       'arm',
-      "idleClose needs fault: 'dependencyOutage', at: 'idle' or 'ready', and no exchange",
+      "idleClose needs fault: 'dependencyOutage', no exchange, and at: 'idle' or 'ready', or quiet",
     );
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');

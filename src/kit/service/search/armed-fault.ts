@@ -14,7 +14,7 @@ import { Circumstances } from './circumstances.js';
 import { outageMsOf } from './effects/dependency.js';
 import { haveComeAgain, withReceiver } from './effects/hand-over.js';
 import type { Shape } from './exchange-shapes.js';
-import type { ArmOptions, FaultPoint } from './fault-point.js';
+import { isAtRest, type ArmOptions, type FaultPoint } from './fault-point.js';
 import {
   FAULTS,
   isOutsideHandlers,
@@ -258,7 +258,8 @@ export class ArmedFault {
     const { hold } = this.#point;
     const isHeld = hold !== 0 && (position === 'last' || number >= (hold ?? Infinity));
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
-    else if (isHeld) await this.#untilPoint(watched);
+    if (isHeld && (this.#trigger.kind !== 'test' || isAtRest(this.#point)))
+      await this.#untilPoint(watched);
     // Any other message is sent during the fault.
     if (isHeld || (position === 'single' && hold === undefined)) {
       await this.#gate.pass(

@@ -28,6 +28,8 @@ export interface KnownService {
   readonly isFunction?: boolean;
   /** Whether it was ready only after another service had begun to work. */
   readonly isLate?: boolean;
+  /** How many messages the test had sent when it was ready. Default 0. */
+  readonly sentBefore?: number;
   /** By `STREAM.name`: how long the server keeps each of its consumers without a reader. */
   readonly expiriesMs: ReadonlyMap<string, number>;
   /** What it watches or consumes without getting any message. */
@@ -107,6 +109,7 @@ export async function observeBaseline({
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
       isLate: traffic.steps.some(({ service, atMs }) => !names.includes(service) && atMs < readyMs),
+      sentBefore: minOf(names.map((each) => traffic.sentAtReady.get(each) ?? traffic.sentByTest)),
       expiriesMs: new Map(
         [...consumers, ...created]
           .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))

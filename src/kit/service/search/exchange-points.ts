@@ -16,7 +16,7 @@ import {
   type PointFinder,
 } from './goal.js';
 import { idleBefore } from './idle-points.js';
-import { afterOpenings } from './kept-connections.js';
+import { afterLastOpening, idleCloses, leavesClosesOut } from './kept-connections.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { deliveryKey, pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
@@ -27,8 +27,6 @@ import { idlePoint } from './work-points.js';
 const EXCHANGES_MAX = 16;
 /** For each kind of message, and the same for orderly closes. Each costs the length of the outage. */
 const OUTAGES_MAX = 4;
-/** The messages after which idle connections are closed. */
-const OPENINGS_MAX = 8;
 /** How much of a long test and a long handler is looked at. */
 const SAMPLE = { messages: 20, exchanges: 500 };
 
@@ -45,8 +43,8 @@ interface Use {
   readonly underLoad: readonly Goal[];
   /** For the outages that the first kind of message does not stand for. */
   readonly ofKinds: readonly Goal[];
-  /** While it is idle after it has opened a connection. */
-  readonly opened: readonly Goal[];
+  /** Whether it uses one for more than a single exchange. */
+  readonly keepsConnections: boolean;
 }
 
 /** The exchanges for one message, which is the nth of its source. */
@@ -99,24 +97,23 @@ export function alsoOrderly(find: PointFinder): PointFinder {
  */
 export const forOutages: PointFinder = ({ baseline }) =>
   unlessUnused(baseline, (use) => {
-    const { service, dependency, handlers, background, underLoad, ofKinds, opened } = use;
-    const idle = idlePoint(service, baseline).map((point) => ({
-      points: [{ ...point, dependency }],
-    }));
+    const { service, dependency, handlers, background, underLoad, ofKinds } = use;
+    const closes = use.keepsConnections ? idleCloses(service, baseline) : [];
+    const idle = [...idlePoint(service, baseline), ...closes];
     return [
       ...[...handlers, background.filter(isKnownByRequest)].flatMap((goals) =>
         ends(goals, OUTAGES_MAX),
       ),
       ...underLoad,
       ...ofKinds,
-      ...idle,
-      ...goalsWith({ idleClose: true }, [...idle, ...ends(opened, OPENINGS_MAX)]),
+      ...idle.map((point) => ({ points: [{ ...point, dependency }] })),
     ];
   });
 
 /** The exchanges that get no point, in words. */
 export function exchangesLeftOut(baseline: Baseline): string[] {
-  return usesIn(baseline).flatMap(({ service, dependency, handlers, background, opened }) => {
+  return usesIn(baseline).flatMap((use) => {
+    const { service, dependency, handlers, background, keepsConnections } = use;
     const count = [...handlers, background].flatMap((goals) => goals.slice(EXCHANGES_MAX)).length;
     const between = `${service.name} with ${dependency}`;
     const isInParts = service.exchanges.some(
@@ -130,7 +127,9 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage or an orderly close at a middle exchange of ${between}`]
         : []),
-      ...(opened.length > OPENINGS_MAX ? [`an idle close of some connections of ${between}`] : []),
+      ...(keepsConnections && leavesClosesOut(service, baseline)
+        ? [`an idle close of the connections of ${between} before some of the messages`]
+        : []),
     ];
   });
 }
@@ -189,24 +188,19 @@ function usesIn(baseline: Baseline): Use[] {
       const opens = (input: TimedStep): boolean =>
         sample.has(input) &&
         exchangesFor(input, paced.steps, inTurn).some(({ previous }) => previous === null);
-      const opened = afterOpenings(paced, opens, baseline);
-      const isNew = ({ hold = 0 }: Point): boolean =>
-        hold > 2 &&
-        ofKinds.every(({ points: [other] }) => other!.at !== 'idle' || other!.hold !== hold);
-      const isKeptFromStart = exchanges.some(
-        ({ previous }) => (previous?.atMs ?? Infinity) < exchanges[0]!.atMs,
-      );
-      const ready = { service: service.name, at: 'ready', nth: service.instances } as const;
-      const goalsAt = (points: readonly Point[]): Goal[] =>
-        points.map((point) => ({ points: [{ ...point, dependency }] }));
+      const opened = afterLastOpening(paced, opens, baseline)
+        .filter(({ hold }) =>
+          ofKinds.every(({ points: [other] }) => other!.at !== 'idle' || other!.hold !== hold),
+        )
+        .map((point) => ({ points: [{ ...point, dependency }] }));
       return {
         service,
         dependency,
         handlers,
         background,
         ...loaded,
-        ofKinds: [...ofKinds, ...goalsAt(opened.slice(-1).filter(isNew))],
-        opened: goalsAt([...(isKeptFromStart ? [ready] : []), ...opened]),
+        ofKinds: [...ofKinds, ...opened],
+        keepsConnections: [...exchanges, ...inTurn].some(({ previous }) => previous !== null),
       };
     });
   });

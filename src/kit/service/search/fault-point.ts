@@ -98,7 +98,7 @@ export interface FaultPoint {
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
-  /** Of `sigterm` at `idle`, `ready` or `test`: it first waits until the services have been silent for this long, and pull again. */
+  /** Of `sigterm` and `idleClose` at `idle`, `ready` or `test`: it first waits until the services have been silent for this long. A signal also waits until they pull again. */
   readonly quiet?: string;
   /**
    * The test's messages from this number on wait until the fault has come and gone, so that work
@@ -119,7 +119,7 @@ export interface FaultPoint {
   readonly staysOpen?: boolean;
   /** Of `loseDependencyResponse`: the connection is closed in an orderly way, and not reset. Default false. */
   readonly orderly?: boolean;
-  /** Of `dependencyOutage` at `idle` or `ready`: the dependency closes its connections, and refuses no new one. Default false. */
+  /** Of `dependencyOutage` at `idle` or `ready`, or with `quiet`: the dependency closes its connections, and refuses no new one. Default false. */
   readonly idleClose?: boolean;
 }
 

@@ -82,10 +82,10 @@ export function alsoAfterQuiet(find: PointFinder): PointFinder {
     );
     const unused = services
       .filter(({ name }) => idle.some(({ service }) => service === name))
-      .map(({ name: service, instances, steps }): Point =>
+      .map(({ name: service, instances, steps, sentBefore = 0 }): Point =>
         // Only a message that waits can be stored while the service is down.
-        sentByTest > 1 && steps.some((step) => isDurableIn(streams, step))
-          ? { service, at: 'test', nth: 1, hold: 1 }
+        sentByTest > sentBefore + 1 && steps.some((step) => isDurableIn(streams, step))
+          ? { service, at: 'test', nth: 1, hold: sentBefore + 1 }
           : { service, at: 'ready', nth: instances },
       );
     return [

@@ -33,7 +33,7 @@ export class IdleWait {
     // A signal can also do harm right after a message, so it waits only with `quiet`.
     if (hits === 'process' && given === undefined) return;
     // An outage has to wait for the writes after the last ack, but not for a pull request.
-    const quiet = hits === 'dependency' ? `${QUIET_MS}ms` : given;
+    const quiet = given ?? (hits === 'dependency' ? `${QUIET_MS}ms` : undefined);
     if (quiet !== undefined) {
       const quietMs = parsePositiveDuration('quiet', quiet);
       const silence = untilSilent(this.#instances(service), this.#target.parts, quietMs);

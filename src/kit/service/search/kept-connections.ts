@@ -5,28 +5,48 @@ import type { Baseline, KnownService } from './baseline.js';
 import type { Point } from './goal.js';
 import { numbersOf } from './sends.js';
 
+/** Of more messages, the closes are spread over all. */
+const CLOSES_MAX = 12;
+
+/** Any message may open a connection, set its session up or fill a pool, so each is followed by silence and a close. */
+export function idleCloses(service: KnownService, baseline: Baseline): Point[] {
+  const { name, sentBefore = 0 } = service;
+  const count = baseline.sentByTest - sentBefore;
+  const close = { quiet: `${baseline.quietMs}ms`, idleClose: true };
+  if (count === 0) return [{ service: name, at: 'ready', nth: service.instances, ...close }];
+  const length = Math.min(count, CLOSES_MAX);
+  return Array.from({ length }, (_, at) => {
+    const nth = 1 + Math.round((at * (count - 1)) / Math.max(1, length - 1));
+    return { service: name, at: 'test', nth, hold: sentBefore + nth, ...close };
+  });
+}
+
+/** Whether no close comes before some of the test's messages. */
+export function leavesClosesOut(
+  { sentBefore = 0 }: KnownService,
+  { sentByTest }: Baseline,
+): boolean {
+  return sentByTest - sentBefore > CLOSES_MAX;
+}
+
 /**
- * After each message that opens a connection, which the idle points before it do not meet.
+ * After the last message that opens a connection, which the earlier idle outages do not meet.
  *
  * @param service  in the trial whose messages came one at a time
  */
-export function afterOpenings(
+export function afterLastOpening(
   { name: service, steps }: KnownService,
   opens: (input: TimedStep) => boolean,
   baseline: Baseline,
 ): Point[] {
   const inputs = inputsIn(steps);
   const openers = inputs.filter(opens);
-  // If each message opens one, none of them is kept.
-  if (openers.length === inputs.length) return [];
   const causeOf = causesIn(inputs, baseline);
-  const causes = inputs.map(causeOf);
-  return [...new Set(openers.map(causeOf))]
-    .filter((number) => number > 0 && number < baseline.sentByTest)
-    .map((number) => {
-      const { length: nth } = causes.filter((each) => each <= number);
-      return { service, nth, at: 'idle', hold: number + 1 };
-    });
+  const number = maxOf(openers.map(causeOf).filter((each) => each < baseline.sentByTest));
+  // If each message opens one, no message stands out.
+  if (number < 2 || openers.length === inputs.length) return [];
+  const { length: nth } = inputs.filter((input) => causeOf(input) <= number);
+  return [{ service, nth, at: 'idle', hold: number + 1 }];
 }
 
 /** Returns the number of the test's message that has led to one of these, perhaps through other services; 0: not known. */

@@ -135,11 +135,12 @@ function proofOf(
   setup: TrialSetup,
 ): Proof {
   const { proof, recovery, idleSources, isSourceIdle } = armed!;
-  // An exchange outside the handlers may come after the test's last message.
+  // An exchange outside the handlers may come after the test's last message, and an idle close just before it.
   const needsWork =
     setup.needsLaterWork &&
     isOutage(point.fault) &&
     !isOutsideHandlers(point) &&
+    point.idleClose !== true &&
     !parts.traffic.isOpaque;
   const { unfinishedSources, workedMs } = recovery;
   if (proof.miss !== null) return proof;

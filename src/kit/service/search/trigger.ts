@@ -6,7 +6,7 @@ import type { Step } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import type { Baseline } from './baseline.js';
 import { fits, type Shape } from './exchange-shapes.js';
-import type { FaultPoint, FaultTrigger } from './fault-point.js';
+import { isAtRest, type FaultPoint, type FaultTrigger } from './fault-point.js';
 import { FAULTS, triggerOf } from './faults.js';
 import { isTriggeredBy } from './frame-points.js';
 import { siblingsOf, type FaultTarget, type Hit } from './injection.js';
@@ -134,7 +134,7 @@ export class Trigger {
   }
 
   get #isResting(): boolean {
-    return this.kind === 'idle' || this.kind === 'ready';
+    return isAtRest(this.#point);
   }
 
   /** Those from which the point was chosen. */

@@ -118,12 +118,12 @@ onServers('the search outside NATS', () => {
         .slice(1)
         .map(({ point, outcome }) => `${point!.exchange ?? point!.at!} ${outcome}`);
       expect(places).toEqual(
-        [1, 2, 3, 4, 1, 2, 3, 4, 1, 2, 3, 4, 'ready', 'idle', 'idle', 'idle'].map(
+        [1, 2, 3, 4, 1, 2, 3, 4, 1, 2, 3, 4, 'ready', 'idle', ...IDS.map(() => 'test')].map(
           (place) => `${place} passed`,
         ),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 16: /.test(line))).toHaveLength(16);
+      expect(progress.filter((line) => /^\d+ of 18: /.test(line))).toHaveLength(18);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 

@@ -11,6 +11,10 @@ import {
 } from '../../../../../src/kit/service/search/exchange-points.js';
 import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
 import type { Goal, Point } from '../../../../../src/kit/service/search/goal.js';
+import {
+  idleCloses,
+  leavesClosesOut,
+} from '../../../../../src/kit/service/search/kept-connections.js';
 import { stepsOf } from '../../../../support/nats/steps.js';
 
 const MESSAGES = Array.from({ length: 8 }, (_, at) => {
@@ -269,12 +273,12 @@ describe('outages of a service with two kinds of message', () => {
 
 describe.each(['in.a', 'passed on'])('the test sends %s', (sent) => {
   it.each([
-    [[5], [6], [1, 3, 6]],
-    [[3, 5], [6], [1, 3, 4, 6]],
-    [[7], [], [1, 3]],
-    [[1, 2, 3, 4, 5, 6, 7], [], [3]],
+    [[5], [6], 8],
+    [[3, 5], [6], 8],
+    [[7], [], 8],
+    [[1, 2, 3, 4, 5, 6, 7], [], 0],
   ])(
-    'if the messages %j open connections too, outages follow %j and closes %j',
+    'if the messages %j open connections too, outages follow %j and %i closes come',
     (opening, outages, closes) => {
       const exchanges = onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])).map(
         (each, at) => (opening.includes(at) ? { ...each, previous: null } : each),
@@ -304,10 +308,29 @@ describe.each(['in.a', 'passed on'])('the test sends %s', (sent) => {
       expect(idle.flatMap(({ nth, idleClose }) => (nth! > 3 && !idleClose ? nth : []))).toEqual(
         outages,
       );
-      expect(idle.flatMap(({ nth, idleClose }) => (idleClose ? nth : [])).sort()).toEqual(closes);
+      expect(goals.filter(({ points }) => points[0]!.idleClose)).toHaveLength(closes);
     },
   );
 });
+
+it.each([
+  [0, 3, ['test 1 1', 'test 2 2', 'test 3 3']],
+  [2, 3, ['test 1 3']],
+  [3, 3, ['ready 1 undefined']],
+  [0, 23, Array.from({ length: 12 }, (_, at) => `test ${2 * at + 1} ${2 * at + 1}`)],
+])(
+  'a service that starts after %i of %i messages gets idle closes at %j',
+  (sentBefore, sentByTest, places) => {
+    const service = { name: 'shop', instances: 1, sentBefore } as never;
+    const baseline = { sentByTest, quietMs: 900 } as never;
+    const points = idleCloses(service, baseline);
+    expect(points.map(({ at, nth, hold }) => `${at} ${nth} ${hold}`)).toEqual(places);
+    expect([points[0]!.quiet, leavesClosesOut(service, baseline)]).toEqual([
+      '900ms',
+      sentByTest > 12,
+    ]);
+  },
+);
 
 it('a goodbye has no response to lose, and a response in parts is named', () => {
   const exchanges = trialOf([50, 4], 10_000, createPrng(1))
