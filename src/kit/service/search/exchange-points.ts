@@ -128,7 +128,7 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
         ? [`an outage or an orderly close at a middle exchange of ${between}`]
         : []),
       ...(keepsConnections && leavesClosesOut(service, baseline)
-        ? [`an idle close of the connections of ${between} before some of the messages`]
+        ? [`an idle close of the connections of ${between} after some of its work`]
         : []),
     ];
   });

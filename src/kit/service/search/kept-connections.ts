@@ -21,12 +21,12 @@ export function idleCloses(service: KnownService, baseline: Baseline): Point[] {
   });
 }
 
-/** Whether no close comes before some of the test's messages. */
+/** Whether no close comes before some of the test's messages, or the service gets its work in another way. */
 export function leavesClosesOut(
   { sentBefore = 0 }: KnownService,
   { sentByTest }: Baseline,
 ): boolean {
-  return sentByTest - sentBefore > CLOSES_MAX;
+  return sentByTest === sentBefore || sentByTest - sentBefore > CLOSES_MAX;
 }
 
 /**

@@ -327,7 +327,7 @@ it.each([
     expect(points.map(({ at, nth, hold }) => `${at} ${nth} ${hold}`)).toEqual(places);
     expect([points[0]!.quiet, leavesClosesOut(service, baseline)]).toEqual([
       '900ms',
-      sentByTest > 12,
+      sentByTest > 12 || sentByTest === sentBefore,
     ]);
   },
 );
