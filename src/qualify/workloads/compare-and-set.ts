@@ -13,6 +13,8 @@ import { ownSubject, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const KEYS = ['key1', 'key2', 'key3'];
+/** It is created only after the faults. */
+const LATE_KEY = 'key4';
 /** A revision that is higher than any sequence of a run. */
 const REVISION_UNUSED = 2 ** 40;
 
@@ -50,7 +52,7 @@ class CompareAndSet implements Client {
   /** The writes that expected the revision of another subject. */
   readonly #borrowed = new Set<Published>();
   /** The keys that have taken no write since the faults. */
-  readonly #unproved = new Set(KEYS);
+  readonly #unproved = new Set([...KEYS, LATE_KEY]);
 
   constructor(context: Context) {
     this.#context = context;

@@ -73,6 +73,8 @@ class Deletes implements Client {
   /** A purge beyond this sequence would hide how the delete of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
+  /** After the faults: the request that has failed. A new one would find nothing left to remove. */
+  #open: (() => Promise<unknown>) | null = null;
   readonly #kinds: Deck<Kind>;
   #kind: Kind | undefined;
   /** A purge of all subjects beyond this sequence would hide how that of one subject went. */
@@ -204,6 +206,7 @@ class Deletes implements Client {
   /** After the faults, every kind of request that the stream allows has to succeed. */
   async #removeEach(known: readonly Published[]): Promise<string | null> {
     const { publisher } = this.#context;
+    if (this.#open !== null) await this.#untilAnswered(this.#open);
     for (const erases of this.#allows('deny_delete') ? [false, true] : []) {
       // With a limit, only the newest message is sure to be there.
       const newest = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
@@ -228,7 +231,7 @@ class Deletes implements Client {
       this.#read === null ? [] : kept().filter(({ seq }) => seq! <= last);
     const oldest = upTo(Math.min(this.#oldestDeleted, this.#oldestPurged));
     if (oldest.length > PURGED_AT_END) this.#spared ??= subjectOf(oldest[0]!);
-    await this.#purge((oldest[PURGED_AT_END] ?? known[0]!).seq!, null);
+    await this.#untilAnswered(() => this.#purge((oldest[PURGED_AT_END] ?? known[0]!).seq!, null));
     const bySubject = new Map<string | null, Published[]>();
     for (const each of upTo(this.#oldestDeleted))
       getOrInsert(bySubject, subjectOf(each), () => []).push(each);
@@ -238,7 +241,7 @@ class Deletes implements Client {
     const own = turns[this.#rounds % turns.length] ?? [];
     this.#oldestPurged = Math.min(this.#oldestPurged, own[0]?.seq ?? Infinity);
     const subject = subjectOf(own[0] ?? known[this.#rounds % known.length]!);
-    await this.#purge((own[PURGED_AT_END] ?? known[0]!).seq!, subject);
+    await this.#untilAnswered(() => this.#purge((own[PURGED_AT_END] ?? known[0]!).seq!, subject));
   }
 
   /** Deletes or erases a message from before the end of the faults, once a reading has shown it. */
@@ -249,7 +252,17 @@ class Deletes implements Client {
     );
     if (old === undefined) return;
     this.#oldestDeleted = Math.min(this.#oldestDeleted, old.seq!);
-    if (await this.#delete(old, this.#rounds % 2 === 1)) this.#hasDeletedOld = true;
+    const erases = this.#rounds % 2 === 1;
+    await this.#untilAnswered(async () => {
+      if (await this.#delete(old, erases)) this.#hasDeletedOld = true;
+    });
+  }
+
+  /** If it fails, the next step begins with it. */
+  async #untilAnswered(request: () => Promise<unknown>): Promise<void> {
+    this.#open = request;
+    await request();
+    this.#open = null;
   }
 
   async #delete(message: Published, erases: boolean): Promise<boolean> {

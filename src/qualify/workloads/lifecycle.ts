@@ -48,6 +48,7 @@ class Lifecycle implements Client {
     inARow: 1,
     step: () => this.#step(),
   };
+  readonly untested: string[] = [];
   readonly #context: Context;
   #kind: string | undefined;
   readonly #assets: Asset[] = [];
@@ -177,6 +178,7 @@ class Lifecycle implements Client {
       await this.#set(asset, null).catch((error: unknown) => {
         if (!isRepeated || apiErrorOf(error) !== API_ERROR[`${asset.kind}NotFound`]) throw error;
         asset.states = [null];
+        this.untested.push(`a confirmed delete of an old ${asset.kind}`);
       });
       oldest.shift();
     }

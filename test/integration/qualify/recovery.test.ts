@@ -811,6 +811,20 @@ it.each([
   );
 });
 
+it('after the faults, a purge that has failed is repeated, and not replaced by one of nothing', async () => {
+  const { stream, admin } = await afterFaults(
+    { deny_delete: true },
+    {},
+    { workloads: ['deletes'] },
+  );
+  for (let seq = 2; seq < 9; seq++) stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), seq);
+  admin.purge = (_, what) =>
+    'seq' in what && what.seq > 2 ? Promise.reject(new Error('refused')) : Promise.resolve(0);
+  const client = stream.workloads.get('deletes')!;
+  await client.audit(NOTHING);
+  for (let left = 10; left > 0; left--) expect(await client.load!.step()).toBe('refused');
+});
+
 it.each<[string, (disturbances: Disturbances) => void, boolean]>([
   ['no fault', () => undefined, false],
   ['a partition', (disturbances) => disturbances.hold('cut', 0), true],

@@ -52,5 +52,6 @@ it('an old stream that is not found counts as deleted only after an earlier requ
   const { step } = client.load!;
   expect([await step(), await client.audit({} as Seen)]).toEqual([null, []]);
   expect([await step(), await step()]).toEqual(['not found', null]);
+  expect(client.untested).toEqual(['a confirmed delete of an old stream']);
   expect(await client.audit({} as Seen)).toMatchObject([{ symptom: 'revived' }]);
 });
