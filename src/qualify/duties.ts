@@ -1,7 +1,7 @@
 /** What a stream has had to do during a run, with each attempt and its outcome. */
-import { getOrInsert } from '../base/collections.js';
+import { getOrInsert, maxOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
-import { FULL_REFUSAL } from './config.js';
+import { FULL_REFUSAL, hasSources } from './config.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { Room } from './room.js';
 import { countBelow, windowOf, type Sighting } from './sightings.js';
@@ -21,13 +21,13 @@ export interface Duty extends Omit<Obstacle, 'amount'> {
   readonly isSteady?: boolean;
   /** Whether what is due at the end of the load may have to wait until limits are lifted. */
   readonly endsWithLoad?: boolean;
+  /** Whether its attempts compete, so that some rightly fail with a conflict. */
+  readonly competes?: boolean;
 }
 
 export interface Due extends Attempt {
   /** Of a message that waits: whether it is known to stay due, also without a further attempt. */
   readonly staysDue?: boolean;
-  /** Of a success of a copy: by how many sequences it has advanced. */
-  readonly copied?: number;
 }
 
 /** The earliest time at which a sequence can be gone. */
@@ -43,6 +43,8 @@ interface Duties {
    *   a message is due this long before the copy reported it. Null: it is due once it is sent.
    */
   consumers(leadMs: number | null): Duty[];
+  /** Whether a copy still lacks what was sent before this time. With sources, only the count shows that. */
+  lacksAnyBefore(atMs: number): boolean;
 }
 
 export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
@@ -59,6 +61,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
       workloads: workloadsOf(stream, own),
       updates,
       consumers: () => consumersOf(stream, stored, removedMs),
+      lacksAnyBefore: () => false,
     };
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
@@ -73,12 +76,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     symptom: 'stuck',
     parts: ['pauses'],
     text: 'it copied nothing',
-    attempts: [
-      ...owed(due, [blockedMs], () => isKept),
-      ...advances.map(({ atMs, last }, at) => {
-        return { atMs, hasFailed: false, copied: last - (lasts[at - 1] ?? 0) };
-      }),
-    ],
+    attempts: owed(due, [...advances.map(({ atMs }) => atMs), blockedMs], () => isKept),
     isSteady: due.length > 0,
     endsWithLoad,
   };
@@ -88,7 +86,12 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     const all = consumersOf(stream, due, removedMs, [blockedMs], heldMs);
     return all.map((duty) => ({ ...duty, endsWithLoad }));
   };
-  return { load: [], copying: [copying], workloads: [], updates, consumers };
+  const lacksAnyBefore = (atMs: number): boolean => {
+    const seqs = due.flatMap(({ sentMs, seq }) => (sentMs < atMs ? seq! : []));
+    const last = hasSources(stream.config) ? seqs.length : maxOf(seqs);
+    return isKept && (lasts.at(-1) ?? 0) < last;
+  };
+  return { load: [], copying: [copying], workloads: [], updates, consumers, lacksAnyBefore };
 }
 
 /** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */
@@ -141,7 +144,14 @@ function workloadsOf({ steps }: TestedStream, room: Room): Duty[] {
       return isTooLarge || isAnswered(each) ? { ...each, hasFailed: false } : each;
     });
     const parts = [`pauses of ${name}`];
-    return { symptom: 'unavailable', parts, text: `${name} failed`, attempts, isSteady: true };
+    return {
+      symptom: 'unavailable',
+      parts,
+      text: `${name} failed`,
+      attempts,
+      isSteady: true,
+      competes: name === 'compareAndSet',
+    };
   });
 }
 

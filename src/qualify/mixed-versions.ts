@@ -1,13 +1,14 @@
 /** A rolling upgrade is over too soon to show a stall of two versions together, so each step waits for work. */
-import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { duration } from '../base/text.js';
 import { passes } from '../io/waits.js';
-import { refusingLimits } from './config.js';
+import { isQueue, refusingLimits } from './config.js';
 import type { Disturbances, Span } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Due, type Duty } from './duties.js';
 import type { StallLimits } from './plan.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_KINDS, MIXED_WORK } from './untested.js';
+import { hasLimits } from './workloads/rules.js';
 
 const LOOK_EVERY_MS = 1_000;
 /** Long enough for each card of a workload's deck. */
@@ -18,8 +19,7 @@ const AFTERMATH_MS = 2_000;
 const REQUESTS_MIN = 3;
 /** Failures between successes belong together if they are no further apart, and this many make a stall. */
 const LAPSES = { apartMs: 10_000, countMin: 10 };
-/** The writers of a compare-and-set compete, so some lose. */
-const CONFLICT = /wrong last sequence/;
+const CONFLICT = 'wrong last sequence';
 
 /** A duty, or its requests of one kind, with the attempts between two upgrades. */
 interface Part extends Duty {
@@ -60,6 +60,8 @@ export function isAwaited(stream: TestedStream, span: Span, limitMs: number): bo
 }
 
 export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): void {
+  if (dutiesOf(stream, () => Infinity).lacksAnyBefore(span.untilMs - DELIVERED_WITHIN_MS))
+    stream.untested.push(MIXED_WORK);
   for (const part of partsIn(stream, span)) {
     const { symptom, parts, text, attempts, kind, isSteady = false } = part;
     const open = openRowOf(part, span);
@@ -75,7 +77,7 @@ export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): vo
       const found = { symptom, parts, amount: Math.ceil(ms / 1_000), isFinal: true };
       const when = `for ${duration(ms)} between two upgrades`;
       stream.mixedStalls.push({ ...found, text: `${when} ${text}${stall.how}` });
-    } else if (open.length > 0 || lapsesOf(part, span).length > 0 || lags(part, span))
+    } else if (open.length > 0 || lapsesOf(part, span, stream).length > 0)
       stream.untested.push(MIXED_WORK);
     else if (isSteady && attempts.length === 0)
       stream.untested.push(kind === undefined ? MIXED_WORK : MIXED_KINDS);
@@ -98,42 +100,39 @@ function startOf(row: readonly Due[]): number {
   return minOf(row.map(({ atMs }) => atMs));
 }
 
-/** The failures that neither the upgrade explains, nor that they are still under way. */
-function settledIn({ attempts }: Part, { fromMs, untilMs }: Span): Due[] {
-  return attempts.filter(
+/** A success must not hide a request that has failed, or a message that has not been delivered. */
+function lapsesOf(part: Part, { fromMs, untilMs }: Span, stream: TestedStream): Due[] {
+  const { symptom, attempts, competes = false } = part;
+  // The upgrade explains the first ones, and the last ones may be under way.
+  const failed = attempts.filter(
     ({ atMs, hasFailed }) =>
       hasFailed && atMs >= fromMs + AFTERMATH_MS && atMs <= untilMs - DELIVERED_WITHIN_MS,
   );
+  if (symptom === 'unavailable')
+    return failed.filter(({ failure = '' }) => !(competes && failure.includes(CONFLICT)));
+  const isOwed = symptom === 'undelivered' && keepsMessages(stream);
+  return isOwed ? failed.filter(({ staysDue }) => staysDue === false) : [];
 }
 
-/** A success must not hide a request that has failed, or a message that has not been delivered. */
-function lapsesOf(part: Part, span: Span): Due[] {
-  return settledIn(part, span).filter(({ failure = '', staysDue }) =>
-    part.symptom === 'unavailable'
-      ? !CONFLICT.test(failure)
-      : part.symptom === 'undelivered' && staysDue === false,
-  );
+/** Whether a message stays until its consumers have it. */
+function keepsMessages({ mayLackMessages, config, revisions }: TestedStream): boolean {
+  return !mayLackMessages || (isQueue(config) && !hasLimits(revisions.configs));
 }
 
 /** The lapses of a request that still go on. A stream that is full at times has a right to them. */
-function recurringIn(part: Part, span: Span, { revisions }: TestedStream): Due[] {
-  if (!isRequest(part) || revisions.configs.some((config) => refusingLimits(config).size > 0))
-    return [];
-  const lapses = lapsesOf(part, span).sort((one, other) => one.atMs - other.atMs);
+function recurringIn(part: Part, span: Span, stream: TestedStream): Due[] {
+  const mayRefuse = stream.revisions.configs.some((config) => refusingLimits(config).size > 0);
+  if (!isRequest(part) || mayRefuse) return [];
+  const lapses = lapsesOf(part, span, stream).sort((one, other) => one.atMs - other.atMs);
   const last = lapses.findLastIndex(
     ({ atMs }, at) => (lapses[at + 1]?.atMs ?? span.untilMs) - atMs > LAPSES.apartMs,
   );
   return lapses.slice(last + 1);
 }
 
-/** Whether a copy has taken fewer messages than were due. */
-function lags(part: Part, span: Span): boolean {
-  const copied = sumOf(part.attempts, ({ copied = 0 }) => copied);
-  return part.symptom === 'stuck' && copied < settledIn(part, span).length;
-}
-
 function partsIn(stream: TestedStream, { fromMs, untilMs }: Span): Part[] {
-  const duties = dutiesOf(stream, () => Infinity);
+  const removedMs = keepsMessages(stream) ? Infinity : 0;
+  const duties = dutiesOf(stream, () => removedMs);
   const { load, copying, workloads, updates } = duties;
   return [...load, ...copying, ...workloads, ...duties.consumers(null), ...updates]
     .flatMap(byKind)

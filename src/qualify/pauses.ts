@@ -38,7 +38,7 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
 }
 
 function stallOf(duty: Duty, rules: PauseRules): Obstacle[] {
-  const { attempts, text, parts, endsWithLoad, isSteady: _, ...rest } = duty;
+  const { attempts, text, parts, endsWithLoad, isSteady: _, competes: __, ...rest } = duty;
   const inCalms = rules.calms.map((calm) => rowsMs(attempts, calm, rules));
   const atEndMs =
     endsWithLoad === true ? 0 : Math.max(lastRowMs(attempts, rules), laterRowMs(attempts, rules));

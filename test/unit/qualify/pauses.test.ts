@@ -129,6 +129,7 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
     origin: part === 'mirror' ? origin : null,
     origins: [origin],
     hasMarkers: false,
+    config: { name: 'S' },
     revisions: { configs: [{ name: 'S', ...limits }], lags: new Map([['n1', attempts('update')]]) },
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
     watch: {
@@ -237,6 +238,8 @@ it('a success does not hide the failures that follow it, or those beside it', ()
     ['for 43 s between two upgrades deletes failed, again and again'],
   ]);
   const hasLost = withSteps((atMs) => atMs === 10_000, 'wrong last sequence: 7');
+  expect(noted(hasLost, 0, 40_000)).toEqual([[], MIXED_WORK]);
+  hasLost.steps.set('compareAndSet', hasLost.steps.get('deletes')!).delete('deletes');
   expect(noted(hasLost, 0, 40_000)).toEqual([[]]);
 });
 
@@ -269,9 +272,10 @@ it('a consumer that delivers only some messages is named, and so is a copy that 
   const delivered = stream.consumers[0]!.deliveredSeqs as Map<Published, number>;
   delivered.delete(stream.ledger.messages[20]!);
   expect(noted(stream, 0, 40_000)).toEqual([[], MIXED_WORK]);
+  expect(noted(Object.assign(stream, { mayLackMessages: true }), 0, 40_000)).toEqual([[]]);
   for (const [share, result] of [
     [1, [[]]],
-    [0.5, [[], MIXED_WORK]],
+    [0.25, [[], MIXED_WORK]],
   ] as const) {
     const [copy] = runOf('mirror', { pause: [0, 0] });
     for (const each of copy.watch.sightings.get('n1')!)
