@@ -138,16 +138,20 @@ it.each([
     const messages = work([20, 20], 'serial', () => 0);
     const write = { service: 'shop', label: 'x', subject: 'out', stream: 'OUT', isLost: false };
     const stored = { ...write, kind: 'publishAck', atMs: messages[at]!.beganMs + 5 } as const;
-    const steps = [{ ...stored, atMs: -1 }, ...stepsOf(messages), stored].sort(
+    const others = [
+      { ...stored, atMs: -1 },
+      { ...stored, subject: 'presence', atMs: 1 },
+    ];
+    const steps = [...others, ...stepsOf(messages), stored].sort(
       (one, other) => one.atMs - other.atMs,
     );
     const { streams, ...rest } = baselineOf(messages, { steps });
     const baseline = { ...rest, streams: [...streams, { ...streams[0]!, name: 'OUT' }] };
     const points = pointsOf(baseline, 'rollingRestart');
     expect(points.slice(1).map(({ hold }) => hold)).toEqual(holds);
-    const text = 'rollingRestart after shop has written to OUT';
-    expect(sourcesMet(points[0]!, baseline, []).notTested).toEqual([text]);
-    expect(sourcesMet(points[0]!, baseline, steps).tested).toEqual([text]);
+    const text = 'rollingRestart after shop has written to out';
+    expect(sourcesMet(points[0]!, baseline, steps.slice(0, 5)).notTested).toEqual([text]);
+    expect(sourcesMet(points[0]!, baseline, steps).tested).toContain(text);
   },
 );
 

@@ -7,7 +7,7 @@ import type { Point, PointFinder } from './goal.js';
 import { begunWith, idleBefore } from './idle-points.js';
 import type { Proof } from './injection.js';
 import { numbersOf } from './sends.js';
-import { isAt, isDurableIn, siteText, sourcesIn } from './sites.js';
+import { isAt, isDurableIn, sitesIn, siteText, sourcesIn, type Source } from './sites.js';
 import { workPoint } from './work-points.js';
 
 /** @param variants  what the added points of a service differ in */
@@ -45,22 +45,21 @@ function latePoint(service: KnownService, baseline: Baseline): Point[] {
 }
 
 /**
- * By stream of one replica, which a restart may empty: the number of the test's message for which the
- * service first wrote to it; 0: not known.
+ * For each kind of subject of a stream with one replica, which a restart may empty: the number of the
+ * test's message for which the service first wrote there; 0: not known.
  */
 function firstWrites(
   { steps: all }: KnownService,
   { services, sends, streams }: Pick<Baseline, 'services' | 'sends' | 'streams'>,
-): Map<string, number> {
+): Map<Source, number> {
   const numberOf = numbersOf(services, sends);
   const steps = sinceFirstInput(all);
-  const entries = streams.flatMap(({ name, isReplicated }): [string, number][] => {
-    const at = isReplicated ? -1 : steps.findIndex((step) => isWriteTo(name, step));
-    if (at === -1) return [];
-    const end = steps
-      .slice(at)
-      .find((step) => step.handling && step.service === steps[at]!.service);
-    return [[name, (end && numberOf(end)) ?? 0]];
+  const single = streams.flatMap(({ name, isReplicated }) => (isReplicated ? [] : name));
+  const writes = steps.filter((step) => isWrite(step) && single.includes(step.stream!));
+  const entries = sitesIn(writes, streams).map(({ where, steps: [first] }): [Source, number] => {
+    const later = steps.slice(steps.indexOf(first!));
+    const end = later.find((step) => step.handling && step.service === first!.service);
+    return [where, (end && numberOf(end)) ?? 0];
   });
   return new Map(entries);
 }
@@ -71,8 +70,8 @@ function sinceFirstInput<S extends Step>(steps: readonly S[]): readonly S[] {
   return at === -1 ? [] : steps.slice(at);
 }
 
-function isWriteTo(name: string, { kind, stream }: Step): boolean {
-  return kind === 'publishAck' && stream === name;
+function isWrite({ kind }: Step): boolean {
+  return kind === 'publishAck';
 }
 
 /**
@@ -99,9 +98,11 @@ export function sourcesMet(
       const hasBegun = inputsIn(own).some((step) => isAt(where, step, isDurableIn(streams, step)));
       note(hasBegun, `${name} has had a message of ${siteText(where)}`);
     }
-    for (const stream of firstWrites(known, baseline).keys()) {
-      const hasBegun = sinceFirstInput(own).some((step) => isWriteTo(stream, step));
-      note(hasBegun, `${name} has written to ${siteText({ stream })}`);
+    for (const where of firstWrites(known, baseline).keys()) {
+      const hasBegun = sinceFirstInput(own).some(
+        (step) => isWrite(step) && isAt(where, step, false),
+      );
+      note(hasBegun, `${name} has written to ${siteText(where)}`);
     }
   }
   return met;
