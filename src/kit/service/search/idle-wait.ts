@@ -4,7 +4,7 @@ import { QUIET_MS } from '../quiet.js';
 import type { Service } from '../service.js';
 import type { FaultPoint } from './fault-point.js';
 import { FAULTS } from './faults.js';
-import { untilPulling, untilSilent } from './idleness.js';
+import { untilDrained, untilPulling, untilSilent } from './idleness.js';
 import { siblingsOf, type FaultTarget } from './injection.js';
 import type { Source } from './sites.js';
 
@@ -28,10 +28,14 @@ export class IdleWait {
   }
 
   async beforeFault(service: Service): Promise<void> {
-    const { fault, quiet: given } = this.#point;
+    const { fault, at, quiet: given } = this.#point;
     const { hits } = FAULTS[fault];
     // A signal can also do harm right after a message, so it waits only with `quiet`.
     if (hits === 'process' && given === undefined) return;
+    if (at === 'test') {
+      const drained = untilDrained(this.#target.services, this.#target.parts);
+      await this.#wait(drained, `${fault} when all earlier messages are finished`);
+    }
     // An outage has to wait for the writes after the last ack, but not for a pull request.
     const quiet = given ?? (hits === 'dependency' ? `${QUIET_MS}ms` : undefined);
     if (quiet !== undefined) {

@@ -3,6 +3,7 @@ import { numberOf, type Json } from '../../../base/json.js';
 import { poll } from '../../../io/waits.js';
 import { API_ERROR } from '../../../nats/assumptions.js';
 import { apiErrorOf } from '../../../nats/jetstream/requests.js';
+import { listConsumers } from '../../../testbed/client.js';
 import { Heartbeats } from '../heartbeats.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import type { Step } from '../proxy/traffic.js';
@@ -76,6 +77,29 @@ export async function untilFetched(
 ): Promise<void> {
   const isFetched = (info: Json): boolean => numberOf(info['num_pending']) === 0;
   await untilEach(instances, parts, FOR_THE_BACKLOG, { only: {}, fits: isFetched, isOver });
+}
+
+/**
+ * Waits until no service is in a handler, and their consumers have nothing left. Silence alone may be a
+ * slow handler upstream, or the delay of a nak. False: that did not come.
+ *
+ * @internal
+ */
+export function untilDrained(
+  services: readonly Service[],
+  { client, signal }: Parts,
+): Promise<boolean> {
+  const observers = services.map(({ proxies }) => proxies.observer);
+  return poll(FOR_THE_BACKLOG, async () => {
+    if (signal.aborted) return true;
+    const consumers = await client.ask(listConsumers).catch(() => null);
+    const hasWork = consumers?.some(
+      ({ stream, name, info }) =>
+        observers.some((observer) => observer.reads(stream, name)) &&
+        numberOf(info['num_pending']) + numberOf(info['num_ack_pending']) > 0,
+    );
+    return hasWork === false && observers.every(({ process }) => !process.inHand.isBusy);
+  });
 }
 
 /** Whether each consumer from which they have pulled a message came to fit, or is gone. */

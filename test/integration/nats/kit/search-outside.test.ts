@@ -98,6 +98,21 @@ onServers('the search outside NATS', () => {
       expect(lines[0]).toMatch(/^failed at dependencyOutage \(.*idle close\)/);
     });
 
+    it('an idle close waits for the messages that the service has put off', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        const close = { at: 'test', nth: 3, hold: 3, quiet: '300ms', idleClose: true } as const;
+        nats.arm({ fault: 'dependencyOutage', ...close });
+        await using store = await openStore();
+        await send(nats, 'stream', { PUTS_OFF: '1', DB: await nats.dependency(store.url) });
+        await nats.settled();
+        expect(nats.armed!.proof).toMatchObject({
+          text: '1 connection closed, and none refused',
+          notTested: [],
+        });
+      };
+      await withNats(test, searches.onOneServer());
+    });
+
     it('tries each exchange of a correct service, and gives trials side by side different indexes', async () => {
       const running = new Set<number>();
       const indexes = new Set<number>();
