@@ -136,11 +136,11 @@ it.each([
   'a stream of one replica is first written for message %i, from 0: restarts hold %j',
   (at, holds) => {
     const messages = work([20, 20], 'serial', () => 0);
-    const write = { service: 'shop', label: 'x', subject: 'out', stream: 'OUT', isLost: false };
+    const write = { service: 'shop', label: 'x', subject: 'out.7', stream: 'OUT', isLost: false };
     const stored = { ...write, kind: 'publishAck', atMs: messages[at]!.beganMs + 5 } as const;
     const others = [
       { ...stored, atMs: -1 },
-      { ...stored, subject: 'presence', atMs: 1 },
+      { ...stored, subject: 'out.presence', atMs: 1 },
     ];
     const steps = [...others, ...stepsOf(messages), stored].sort(
       (one, other) => one.atMs - other.atMs,
@@ -149,7 +149,7 @@ it.each([
     const baseline = { ...rest, streams: [...streams, { ...streams[0]!, name: 'OUT' }] };
     const points = pointsOf(baseline, 'rollingRestart');
     expect(points.slice(1).map(({ hold }) => hold)).toEqual(holds);
-    const text = 'rollingRestart after shop has written to out';
+    const text = 'rollingRestart after shop has written to out.*';
     expect(sourcesMet(points[0]!, baseline, steps.slice(0, 5)).notTested).toEqual([text]);
     expect(sourcesMet(points[0]!, baseline, steps).tested).toContain(text);
   },

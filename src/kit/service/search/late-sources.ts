@@ -7,7 +7,7 @@ import type { Point, PointFinder } from './goal.js';
 import { begunWith, idleBefore } from './idle-points.js';
 import type { Proof } from './injection.js';
 import { numbersOf } from './sends.js';
-import { isAt, isDurableIn, sitesIn, siteText, sourcesIn, type Source } from './sites.js';
+import { isAt, isDurableIn, siteOf, sitesIn, siteText, sourcesIn, type Site } from './sites.js';
 import { workPoint } from './work-points.js';
 
 /** @param variants  what the added points of a service differ in */
@@ -51,15 +51,16 @@ function latePoint(service: KnownService, baseline: Baseline): Point[] {
 function firstWrites(
   { steps: all }: KnownService,
   { services, sends, streams }: Pick<Baseline, 'services' | 'sends' | 'streams'>,
-): Map<Source, number> {
+): Map<Site<Step>, number> {
   const numberOf = numbersOf(services, sends);
   const steps = sinceFirstInput(all);
   const single = streams.flatMap(({ name, isReplicated }) => (isReplicated ? [] : name));
   const writes = steps.filter((step) => isWrite(step) && single.includes(step.stream!));
-  const entries = sitesIn(writes, streams).map(({ where, steps: [first] }): [Source, number] => {
+  const entries = sitesIn(writes, streams).map((site): [Site<Step>, number] => {
+    const [first] = site.steps;
     const later = steps.slice(steps.indexOf(first!));
     const end = later.find((step) => step.handling && step.service === first!.service);
-    return [where, (end && numberOf(end)) ?? 0];
+    return [site, (end && numberOf(end)) ?? 0];
   });
   return new Map(entries);
 }
@@ -98,12 +99,11 @@ export function sourcesMet(
       const hasBegun = inputsIn(own).some((step) => isAt(where, step, isDurableIn(streams, step)));
       note(hasBegun, `${name} has had a message of ${siteText(where)}`);
     }
-    for (const where of firstWrites(known, baseline).keys()) {
-      const hasBegun = sinceFirstInput(own).some(
-        (step) => isWrite(step) && isAt(where, step, false),
-      );
-      note(hasBegun, `${name} has written to ${siteText(where)}`);
-    }
+    const sites = [...firstWrites(known, baseline).keys()];
+    const writes = sinceFirstInput(own).filter(isWrite);
+    const written = new Set(writes.map((step) => siteOf(step, sites, streams)));
+    for (const site of sites)
+      note(written.has(site), `${name} has written to ${siteText(site.where)}`);
   }
   return met;
 }
