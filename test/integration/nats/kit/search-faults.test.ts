@@ -110,7 +110,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'drops on stop', says: 'work 2' },
     { mistake: 'drops on stop in its second quarter', says: LOST },
     { mistake: 'hangs when idle', says: 'idle 2' },
-    { mistake: 'closes what it has not opened', says: 'ready 1, quiet for 1000ms' },
+    { mistake: 'closes what it has not opened', says: 'test 1, quiet for 1000ms' },
   ],
   randomKill: [
     { mistake: 'claims first', says: 'work 2' },
