@@ -1,4 +1,4 @@
-/** What a stream has had to do during a run, with each attempt and its outcome. */
+/** The duties of a stream in a run, such as its load and its deliveries, with each attempt and its outcome. */
 import { getOrInsert, maxOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
 import { FULL_REFUSAL, hasSources } from './config.js';
@@ -14,7 +14,7 @@ import type { Attempt } from './workloads/workload.js';
 export const DELIVERED_WITHIN_MS = 5_000;
 const WHOLE = 'of its load';
 
-/** What a stream has to go on with, and what it is called if it does not. */
+/** Work that must go on, with the symptom and the text for its stall. */
 export interface Duty extends Omit<Obstacle, 'amount'> {
   readonly attempts: readonly Due[];
   /** Whether further attempts are sure to follow, unlike those on a single subject. */

@@ -357,21 +357,14 @@ describe('the upgrade and the rollback', () => {
     expect(rowsOf([scenario], { binary: '1', upgradeTo: '2' })).toHaveLength(1);
   });
 
-  it('name the work that has failed between two of their upgrades', () => {
-    const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
-    const rows = rowsOf([scenario], { binary: '1', upgradeTo: '2' });
-    for (const { way, cells } of rows) {
-      const untested = new Map([['A', way === 'upgrade' ? [MIXED_WORK] : []]]);
-      for (const cell of cells) cell.runs.push({ ...runOf({}, 1), untested });
-    }
-    const about = { old: '1', new: '2', config: null, runs: 1, maxRuns: 1, seed: 1, elapsedMs: 0 };
-    expect(comparisonOf(rows, about).notTested[0]).toContain(MIXED_WORK);
-  });
-
   it.each([
-    ['the checks after the stall', ''],
-    ['redeliveries', ' (acknowledged messages came again, which a fault can explain)'],
-  ])('name %s if only they left that out', (topic, remark) => {
+    ['the checks after the stall', ' of A in a: upgrade'],
+    [
+      'redeliveries',
+      ' of A in a: upgrade (acknowledged messages came again, which a fault can explain)',
+    ],
+    [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
+  ])('name %s if only they left that out', (topic, rest) => {
     const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
     const rows = rowsOf([scenario], { binary: '1', upgradeTo: '2' });
     for (const { way, cells } of rows) {
@@ -380,7 +373,7 @@ describe('the upgrade and the rollback', () => {
     }
     const about = { old: '1', new: '2', config: null, runs: 1, maxRuns: 1, seed: 1, elapsedMs: 0 };
     expect(comparisonOf(rows, about).notTested).toEqual([
-      `${topic} of A in a: upgrade${remark}`,
+      `${topic}${rest}`,
       "what no run tests (lockstep's docs/streams.md#what-is-not-tested)",
     ]);
   });

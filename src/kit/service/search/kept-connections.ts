@@ -8,7 +8,7 @@ import { numbersOf } from './sends.js';
 /** Of more messages, the closes are spread over all. */
 const CLOSES_MAX = 12;
 
-/** Any message may open a connection, set its session up or fill a pool, so each is followed by silence and a close. */
+/** Any message may open a connection, set its session up or fill a pool, so silence and a close come before the next. */
 export function idleCloses(service: KnownService, baseline: Baseline): Point[] {
   const { name, sentBefore = 0 } = service;
   const count = baseline.sentByTest - sentBefore;
