@@ -10,10 +10,10 @@ import type { FaultOutcome } from './faults.js';
 import { followersReport } from './inventory.js';
 import { UNJUDGED, type StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
-import { untestedOf, untestedTexts, type Untested } from './untested.js';
+import { notTestedOf, untestedOf, type NotTested, type Untested } from './untested.js';
 import { Runner, type RunOptions, type RunReason } from './runner.js';
 
-export interface StreamsSummary extends ServerSummary {
+export interface StreamsSummary extends ServerSummary, NotTested {
   readonly schema: 1;
   readonly name: string;
   readonly verdict: Verdict;
@@ -27,7 +27,6 @@ export interface StreamsSummary extends ServerSummary {
   readonly streams: readonly StreamResult[];
   /** By stream: the full storage blocks before the faults, in the files of the copy with the fewest. */
   readonly blocks: Readonly<Record<string, number>>;
-  readonly notTested: readonly string[];
   /** By server: the error of `/healthz` at the end. It explains, and decides nothing. */
   readonly unhealthy: Readonly<Record<string, string>>;
   readonly elapsedMs: number;
@@ -79,7 +78,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     faults,
     streams,
     blocks,
-    notTested: untestedTexts(untested),
+    ...notTestedOf(untested),
     unhealthy,
     elapsedMs: Math.round(performance.now() - startedMs),
   };

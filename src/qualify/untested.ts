@@ -100,6 +100,21 @@ const ALL_ELSE = "what no run tests (lockstep's docs/streams.md#what-is-not-test
 /** By stream: the topics that were not tested. */
 export type Untested = ReadonlyMap<string, readonly string[]>;
 
+/** The fields of a summary that say what was not tested. */
+export interface NotTested {
+  readonly notTested: readonly string[];
+  /** The topics of each stream. Those texts shorten a long list of names. */
+  readonly notTestedByStream: Readonly<Record<string, readonly string[]>>;
+}
+
+/** @param others  texts that come first */
+export function notTestedOf(untested: Untested, others: readonly string[] = []): NotTested {
+  return {
+    notTested: [...others, ...untestedTexts(untested)],
+    notTestedByStream: Object.fromEntries(untested),
+  };
+}
+
 /** @param noted  the topics that only the run itself knows */
 export function untestedOf(
   plan: StreamsPlan,

@@ -8,10 +8,11 @@ import type { Cell } from '../cells.js';
 import { assessRow, outcomeOf, pairsOf, type Row, type RowResult } from '../compare.js';
 import { LARGER } from '../significance.js';
 import {
+  notTestedOf,
   skippedTexts,
   untestedByAll,
-  untestedTexts,
   withFaultsOf,
+  type NotTested,
   type Untested,
 } from '../untested.js';
 
@@ -40,7 +41,8 @@ export interface RowSummary extends Pick<Row, 'way'> {
   readonly restarts?: CellSummary;
 }
 
-export interface Comparison {
+/** What was not tested concerns the new version. */
+export interface Comparison extends NotTested {
   readonly schema: 1;
   readonly result: 'no worse' | 'worse' | 'inconclusive';
   readonly old: string;
@@ -51,8 +53,6 @@ export interface Comparison {
   readonly maxRuns: number;
   readonly seed: number;
   readonly rows: readonly RowSummary[];
-  /** On the new version. */
-  readonly notTested: readonly string[];
   readonly elapsedMs: number;
 }
 
@@ -102,8 +102,8 @@ export function comparisonOf(
   const hidden = summaries
     .filter(({ cells }) => cells.at(-1)!.symptoms.includes('crashed'))
     .map(({ name }) => `a further crash in ${name} (one that both versions have can hide it)`);
-  const notTested = [...hidden, ...skipped, ...untestedTexts(untested)];
-  return { schema: 1, result, ...about, rows: summaries, notTested };
+  const notTested = notTestedOf(untested, [...hidden, ...skipped]);
+  return { schema: 1, result, ...about, rows: summaries, ...notTested };
 }
 
 /** The symptoms whose amounts add up to more in one cell than in the other. */

@@ -11,7 +11,7 @@ import { labelOf, type Finding } from '../findings.js';
 import { knownBugOf, likenessText } from '../known.js';
 import type { StreamsSummary } from '../run.js';
 import type { Group, SeedResult, StreamsSweep } from '../sweep.js';
-import { untestedTexts } from '../untested.js';
+import { notTestedOf, type NotTested } from '../untested.js';
 import type { RunTextOptions } from './run.js';
 
 const GAPS_SHOWN = 3;
@@ -32,7 +32,7 @@ export interface GroupSummary extends Finding {
   readonly report: string | null;
 }
 
-export interface StreamsSweepSummary extends ServerSummary {
+export interface StreamsSweepSummary extends ServerSummary, NotTested {
   readonly schema: 1;
   readonly verdict: Verdict;
   readonly seeds: readonly SeedResult[];
@@ -40,7 +40,6 @@ export interface StreamsSweepSummary extends ServerSummary {
   readonly heldStreams: number;
   readonly faults: number;
   readonly findings: readonly GroupSummary[];
-  readonly notTested: readonly string[];
   readonly elapsedMs: number;
 }
 
@@ -76,7 +75,7 @@ export function summaryOf(
         Number(one.known !== null) - Number(other.known !== null) ||
         labelOf(one).localeCompare(labelOf(other)),
     ),
-    notTested: untestedTexts(sweep.untested),
+    ...notTestedOf(sweep.untested),
   };
 }
 

@@ -6,6 +6,7 @@ import type { StreamResult } from '../../../src/qualify/stream-result.js';
 import { planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
 import {
   MIXED_WORK,
+  notTestedOf,
   SKIPPABLE,
   untestedByAll,
   untestedOf,
@@ -142,6 +143,14 @@ describe('not tested', () => {
       'several storage blocks and consumers of B',
       "what no run tests (lockstep's docs/streams.md#what-is-not-tested)",
     ]);
+  });
+
+  it('are listed for each stream, also for one that a text only counts', () => {
+    const others = ['C', 'D', 'E', 'F'].map((name) => ({ config: { name } }));
+    const own = notTestedOf(untested([A, ...others], [[{ freeze: 'r3' }, 'A']]));
+    expect(own.notTested).toContain('freeze of C, D and 2 more');
+    expect(own.notTestedByStream['F']).toContain('freeze');
+    expect(own.notTestedByStream['A']).not.toContain('freeze');
   });
 
   it('name the step-downs of one replica once', () => {
