@@ -17,6 +17,9 @@ const KEYS = ['key1', 'key2', 'key3'];
 const LATE_KEY = 'key4';
 /** A revision that is higher than any sequence of a run. */
 const REVISION_UNUSED = 2 ** 40;
+/** A server takes a write for one in flight until just after it has acknowledged it. */
+const IN_FLIGHT_MS = 200;
+export const UNFOUNDED_CONFLICT = 'a write with the latest revision and no rival is refused';
 
 export const compareAndSet: Workload = {
   topic: 'compare-and-set',
@@ -202,7 +205,21 @@ class CompareAndSet implements Client {
     const sent = await Promise.all(writes.map((expected) => this.#send(key, expected)));
     if (triesWrong && later.length > 0) this.#borrowed.add(sent[0]!.message);
     const unanswered = sent.find(({ failure, isRefused }) => failure !== null && !isRefused);
-    return (unanswered ?? sent.at(-1)!).failure;
+    const { message, failure, isRefused } = unanswered ?? sent.at(-1)!;
+    return isRefused && (await this.#wasUnrivalled(message, revision))
+      ? UNFOUNDED_CONFLICT
+      : failure;
+  }
+
+  /** Whether no other write and no removal can explain a conflict. */
+  async #wasUnrivalled({ subject, sentMs }: Published, revision: number): Promise<boolean> {
+    const { admin, stream, ledger } = this.#context;
+    const { seq, acknowledgedMs = Infinity } =
+      ledger.messages.findLast((each) => each.subject === subject && each.isRejected !== true) ??
+      {};
+    if (seq !== revision || acknowledgedMs + IN_FLIGHT_MS > sentMs) return false;
+    const last = await admin.lastMessage(stream, subject).catch(() => null);
+    return last?.seq === revision;
   }
 
   async #send(

@@ -13,6 +13,7 @@ import { planExplicit, type ListedStream } from '../../../../src/qualify/plan.js
 import { seenIn } from '../../../../src/qualify/reading.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../../src/qualify/symptoms.js';
+import { UNFOUNDED_CONFLICT } from '../../../../src/qualify/workloads/compare-and-set.js';
 import { WORKLOAD_NAMES } from '../../../../src/qualify/workloads/list.js';
 import { Model, REFUSAL } from './model.js';
 
@@ -79,6 +80,7 @@ async function run(
   await publisher.mark();
   const inspected: (Obstacle | null)[] = [];
   let failures: (string | null)[] = [];
+  let hasLapsed = false;
   for (let round = 1; round <= ROUNDS; round++) {
     setFaults(round < ROUNDS);
     if (restarts) disturbances.upset(`restart ${round}`, Date.now(), false);
@@ -94,6 +96,7 @@ async function run(
         Array.from({ length: round < ROUNDS ? atOnce : 1 }, step),
       ),
     );
+    hasLapsed ||= failures.includes(UNFOUNDED_CONFLICT);
     await tick();
     nowMs += pauseMs;
   }
@@ -113,7 +116,7 @@ async function run(
   for (const { load } of stream.workloads.values())
     for (let left = series; left > 0; left--) failures.push((await load?.step()) ?? null);
   symptoms.push(...(await read()));
-  if (failures.some((text) => text?.includes(REFUSAL))) symptoms.push('unavailable');
+  if (hasLapsed || failures.some((text) => text?.includes(REFUSAL))) symptoms.push('unavailable');
   onEnd?.(stream);
   return [symptoms, model.isDamaged];
 }
@@ -250,6 +253,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ],
   ['names a removed sequence', 'lost', { config: { max_msgs: 15 }, workloads: ['messageIds'] }],
   ['refuses new ids', 'unavailable', { workloads: ['messageIds'] }],
+  ['invents conflicts', 'unavailable', { workloads: ['compareAndSet'], pauseMs: 1_000 }],
   ['refuses two keys', 'unavailable', { workloads: ['compareAndSet'] }],
   ['refuses a short TTL', 'unavailable', { workloads: ['timeToLive'] }],
   ['refuses to erase', 'unavailable', { workloads: ['deletes'] }],

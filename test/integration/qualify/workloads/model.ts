@@ -309,6 +309,8 @@ export class Model {
           : Number(expected) > earlier.at(-1)!.seq &&
             (this.#has('takes the revision of another key') ||
               (this.isLossy && this.#has('takes a later revision during the faults')));
+    if (Number(expected) > 0 && !isStale && this.#last % 2 === 0 && this.#has('invents conflicts'))
+      return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     if (isStale && !this.#has('ignores revisions') && !isLax() && !isInvented()) {
       this.#refused.set(message.subject, message);
       if (this.#has('stores what it refuses')) this.#store(message);
