@@ -29,6 +29,11 @@ export interface Exit extends Span {
   readonly server: string;
 }
 
+interface Upset extends Span {
+  /** The only streams that it acts on. Default: it acts on servers. */
+  readonly streams: readonly string[] | undefined;
+}
+
 export class Disturbances {
   /** Whether the faults have begun and are not over. */
   areOn = false;
@@ -39,7 +44,7 @@ export class Disturbances {
   readonly #exits: Exit[] = [];
   /** Both by fault. */
   readonly #holds = new Map<string, Span>();
-  readonly #upsets = new Map<string, Span>();
+  readonly #upsets = new Map<string, Upset>();
   readonly #attempts: Span[] = [];
 
   /** The partitions that are in effect. */
@@ -53,8 +58,8 @@ export class Disturbances {
   }
 
   /** A fault begins that can lose messages or move leaders. @param lasts  until `release` */
-  upset(id: string, fromMs: number, lasts: boolean): void {
-    this.#upsets.set(id, { fromMs, untilMs: lasts ? Infinity : fromMs });
+  upset(id: string, fromMs: number, lasts: boolean, streams?: readonly string[]): void {
+    this.#upsets.set(id, { fromMs, untilMs: lasts ? Infinity : fromMs, streams });
   }
 
   /** A step-down or a scaling was requested for this time. Each request can have acted, also without an answer. */
@@ -152,10 +157,13 @@ export class Disturbances {
     );
   }
 
-  /** The times in which the load ran and no fault was in effect. */
-  get calms(): Span[] {
+  /** The times in which the load ran and no fault was in effect on any of these streams. */
+  calmsOf(names: readonly string[]): Span[] {
     const end = { fromMs: this.overMs, untilMs: Infinity };
-    const upsets = [...this.#upsets.values(), end].sort((one, other) => one.fromMs - other.fromMs);
+    const own = [...this.#upsets.values()].filter(({ streams = names }) =>
+      streams.some((name) => names.includes(name)),
+    );
+    const upsets = [...own, end].sort((one, other) => one.fromMs - other.fromMs);
     let sinceMs = this.beganMs;
     return upsets.flatMap(({ fromMs, untilMs }) => {
       const calm = { fromMs: sinceMs, untilMs: fromMs };

@@ -13,6 +13,8 @@ import type { Attempt } from './workloads/workload.js';
 /** Well beyond the longest ack wait of a run. */
 export const DELIVERED_WITHIN_MS = 5_000;
 const WHOLE = 'of its load';
+/** What a server responds to a message that is too large, or to the commit of a batch with one. */
+const SIZE_REFUSAL = /message size exceeds|message too? large|batch is incomplete/;
 
 /** Work that must go on, with the symptom and the text for its stall. */
 export interface Duty extends Omit<Obstacle, 'amount'> {
@@ -136,13 +138,16 @@ function ofSize(size: number): string {
 /** `lifecycle` publishes nothing, so no limit refuses it. */
 function workloadsOf({ steps }: TestedStream, room: Room): Duty[] {
   const { fitsWorkloads, fullFromMs } = room;
-  const isAnswered = ({ atMs, failure = '' }: Attempt): boolean =>
-    atMs >= fullFromMs && (FULL_REFUSAL.test(failure) || failure === NOTHING_TO_REMOVE);
+  const isAnswered = ({ atMs, failure = '' }: Attempt): boolean => {
+    const lacksRoom = FULL_REFUSAL.test(failure) || failure === NOTHING_TO_REMOVE;
+    return fitsWorkloads(atMs)
+      ? lacksRoom && atMs >= fullFromMs
+      : lacksRoom || SIZE_REFUSAL.test(failure);
+  };
   return [...steps].map(([name, own]) => {
-    const attempts = own.map((each) => {
-      const isTooLarge = name !== 'lifecycle' && !fitsWorkloads(each.atMs);
-      return isTooLarge || isAnswered(each) ? { ...each, hasFailed: false } : each;
-    });
+    const attempts = own.map((each) =>
+      name !== 'lifecycle' && isAnswered(each) ? { ...each, hasFailed: false } : each,
+    );
     const parts = [`pauses of ${name}`];
     return {
       symptom: 'unavailable',

@@ -19,9 +19,9 @@ import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
 import type { Disturbances } from './disturbances.js';
-import { untilWorking } from './mixed-versions.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import type { TestedStream } from './stream.js';
+import { untilWorking } from './upgrade-wait.js';
 
 /** How long a fault that is due waits for its target, and a step-down for another leader. */
 const TARGET_WAIT_MS = 90_000;
@@ -345,7 +345,8 @@ export class FaultSchedule {
         bed.serverOf(each),
       );
       if (outcome.kind === 'partition') disturbances.partitions.add(id);
-      if (upsets(progress.fault)) disturbances.upset(id, fromMs, lasts(outcome));
+      if (upsets(progress.fault))
+        disturbances.upset(id, fromMs, lasts(outcome), scopeOf(progress.fault));
       outcome.met = this.#metBy(progress, event);
     }
     if (links !== undefined) outcome.links = links.text;
@@ -379,6 +380,13 @@ export class FaultSchedule {
 
 function upsets({ action }: StreamFaultPlan): boolean {
   return action.kind === 'update' ? 'num_replicas' in action.changes : action.kind !== 'reload';
+}
+
+/** The streams of a fault that leaves all others alone. */
+function scopeOf({ action: { kind }, streams }: StreamFaultPlan): readonly string[] | undefined {
+  return kind === 'stepDown' || kind === 'consumerStepDown' || kind === 'update'
+    ? streams
+    : undefined;
 }
 
 function lasts({ kind }: FaultOutcome): boolean {

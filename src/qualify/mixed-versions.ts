@@ -1,18 +1,15 @@
-/** A rolling upgrade is over too soon to show a stall of two versions together, so each step waits for work. */
+/** Judges the work of a stream between two upgrades, while its servers have different versions. */
 import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { duration } from '../base/text.js';
-import { passes } from '../io/waits.js';
 import { isQueue, refusingLimits } from './config.js';
-import type { Disturbances, Span } from './disturbances.js';
+import type { Span } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Due, type Duty } from './duties.js';
-import type { StallLimits } from './plan.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_KINDS, MIXED_WORK } from './untested.js';
 import { hasLimits } from './workloads/rules.js';
 
-const LOOK_EVERY_MS = 1_000;
 /** Long enough for each card of a workload's deck. */
-const TOGETHER_MS = 15_000;
+export const TOGETHER_MS = 15_000;
 /** The clients of the upgraded server are still connecting. */
 const AFTERMATH_MS = 2_000;
 /** A request has an answer of its own, so fewer failures than those of a consumer make a stall. */
@@ -24,23 +21,6 @@ const CONFLICT = 'wrong last sequence';
 /** A duty, or its requests of one kind, with the attempts between two upgrades. */
 interface Part extends Duty {
   readonly kind?: string;
-}
-
-/** Ends when all streams go on working. What does not is recorded as a stall, or else as not tested. */
-export async function untilWorking(
-  streams: readonly TestedStream[],
-  { limits, disturbances }: { limits: StallLimits; disturbances: Disturbances },
-  signal: AbortSignal,
-): Promise<void> {
-  const fromMs = Date.now();
-  const soFar = (): Span => ({ fromMs, untilMs: Date.now() });
-  const limitOf = ({ origin }: TestedStream): number =>
-    origin === null ? limits.others : limits.copies;
-  const isOpen = (stream: TestedStream): boolean => isAwaited(stream, soFar(), limitOf(stream));
-  await passes(TOGETHER_MS, signal);
-  while (streams.some(isOpen) && (await passes(LOOK_EVERY_MS, signal)));
-  const isCalm = !disturbances.isStruck(fromMs + TOGETHER_MS, Date.now());
-  for (const stream of streams) noteUnmet(stream, soFar(), isCalm ? limitOf(stream) : Infinity);
 }
 
 /** Whether some work fails, and has not yet done so for long enough to be a stall. */

@@ -272,7 +272,10 @@ export class StreamJudge {
   #pauses({ removedMs }: Checked): Obstacle[] {
     const { disturbances, monitor, stallAtMostMs } = this.#options;
     const limitMs = this.stream.origin === null ? stallAtMostMs.others : stallAtMostMs.copies;
-    const { calms, overMs } = disturbances;
+    const { overMs } = disturbances;
+    const calms = disturbances.calmsOf(
+      [this.stream, ...this.stream.origins].map(({ name }) => name),
+    );
     const lateMsAt = (atMs: number): number => monitor.lateMsAt(atMs);
     const pauses = pausesOf(this.stream, { calms, overMs, limitMs, lateMsAt, removedMs });
     const isNew = ({ parts: [own] }: Obstacle): boolean =>

@@ -42,7 +42,14 @@ it('a kill without a restart is over once every server runs again', () => {
   disturbances.upset('stepDown', SECOND, false);
   disturbances.upset('kill', 2 * SECOND, true);
   disturbances.releaseAll(3 * SECOND);
-  expect(disturbances.calms.map(({ fromMs }) => fromMs / SECOND)).toEqual([0, 1, 3]);
+  expect(disturbances.calmsOf(['S']).map(({ fromMs }) => fromMs / SECOND)).toEqual([0, 1, 3]);
+});
+
+it('a step-down ends the calm only of its own streams and their copies', () => {
+  const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 60 * SECOND });
+  disturbances.upset('stepDown', 30 * SECOND, false, ['A']);
+  const counts = [['A'], ['M', 'A'], ['B']].map((names) => disturbances.calmsOf(names).length);
+  expect(counts).toEqual([2, 2, 1]);
 });
 
 it('a step-down counts from its first request on, and shortens no calm', () => {
@@ -52,7 +59,7 @@ it('a step-down counts from its first request on, and shortens no calm', () => {
     false,
     true,
   ]);
-  expect(disturbances.calms).toEqual([{ fromMs: 0, untilMs: 60 * SECOND }]);
+  expect(disturbances.calmsOf(['S'])).toEqual([{ fromMs: 0, untilMs: 60 * SECOND }]);
 });
 
 it.each([

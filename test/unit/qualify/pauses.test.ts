@@ -162,7 +162,7 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
     ],
   } as unknown as TestedStream;
   const rules = {
-    calms: disturbances.calms,
+    calms: disturbances.calmsOf(['S']),
     overMs,
     limitMs: given.limitMs ?? 40_000,
     lateMsAt,
@@ -405,6 +405,9 @@ it.each<[Part, Given, string[]]>([
   ['workload', { limits: FULL, response: NOTHING_TO_REMOVE }, []],
   ['workload', { limits: FULL, response: 'store is closed' }, ['unavailable']],
   ['workload', { limits: { max_msg_size: 200 } }, []],
+  ['workload', { limits: { max_msg_size: 200 }, response: 'message size exceeds maximum' }, []],
+  ['workload', { limits: { max_msg_size: 200 }, response: 'no responders' }, ['unavailable']],
+  ['workload', { limits: FULL, response: 'message size exceeds maximum' }, ['unavailable']],
   ['workload', { limits: { max_msg_size: 200 }, workload: 'lifecycle' }, ['unavailable']],
   ['workload', { limits: { max_msg_size: 200 }, limitsUntilMs: 1_000 }, ['unavailable']],
   ['update', {}, ['outdated']],
