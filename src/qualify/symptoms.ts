@@ -1,4 +1,4 @@
-/** What can speak against the servers. docs/streams.md explains each symptom. */
+/** What can speak against the servers. docs/stream-checks.md explains each symptom. */
 import { countsBy } from '../base/collections.js';
 
 export const VERDICTS = {

@@ -95,7 +95,7 @@ const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> 
   'republished messages': (config) => config['republish'] !== undefined,
 };
 /** The last text of every pass. */
-const ALL_ELSE = "what no run tests (lockstep's docs/streams.md#what-is-not-tested)";
+const ALL_ELSE = "what no run tests (lockstep's docs/stream-checks.md#what-is-not-tested)";
 
 /** By stream: the topics that were not tested. */
 export type Untested = ReadonlyMap<string, readonly string[]>;

@@ -1154,7 +1154,7 @@ describe('the result', () => {
     const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), () => proved(''));
     expect(last!.split('; ')).toEqual([
       'not tested: any fault but killBeforeAck',
-      "what no search can see (lockstep's docs/service.md#what-the-search-cannot-see)",
+      "what no search can see (lockstep's docs/search.md#what-the-search-cannot-see)",
     ]);
   });
 

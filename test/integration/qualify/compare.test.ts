@@ -374,7 +374,7 @@ describe('the upgrade and the rollback', () => {
     const about = { old: '1', new: '2', config: null, runs: 1, maxRuns: 1, seed: 1, elapsedMs: 0 };
     expect(comparisonOf(rows, about).notTested).toEqual([
       `${topic}${rest}`,
-      "what no run tests (lockstep's docs/streams.md#what-is-not-tested)",
+      "what no run tests (lockstep's docs/stream-checks.md#what-is-not-tested)",
     ]);
   });
 
@@ -470,7 +470,10 @@ it('a crash that both versions have is named, because it can hide another', asyn
 
 it('a pass names its seeds, and ends with what was not tested', async () => {
   const comparison = await simulate({ old: healthy, next: healthy });
-  const texts = ['consumers', "what no run tests (lockstep's docs/streams.md#what-is-not-tested)"];
+  const texts = [
+    'consumers',
+    "what no run tests (lockstep's docs/stream-checks.md#what-is-not-tested)",
+  ];
   const line = `not tested: ${texts.join('; ')}`;
   expect(runsOf(comparison)).toEqual([6]);
   expect(comparison.notTested).toEqual(texts);

@@ -49,7 +49,7 @@ const TABLES: readonly Table[] = [
     rows: assumptionRows().map((cells) => row(...cells)),
   },
   {
-    page: 'docs/service.md',
+    page: 'docs/search.md',
     name: 'search faults',
     columns: ['fault', 'what happens', 'its proof', 'a bug that it finds'],
     rows: Object.entries(FAULTS).map(([name, { happens, shows, finds }]) =>

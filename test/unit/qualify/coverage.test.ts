@@ -141,7 +141,7 @@ describe('not tested', () => {
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
-      "what no run tests (lockstep's docs/streams.md#what-is-not-tested)",
+      "what no run tests (lockstep's docs/stream-checks.md#what-is-not-tested)",
     ]);
   });
 

@@ -9,7 +9,7 @@ import { siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** It stands for the limits that all searches share, which the manual lists. */
 export const ANYTHING_ELSE =
-  "what no search can see (lockstep's docs/service.md#what-the-search-cannot-see)";
+  "what no search can see (lockstep's docs/search.md#what-the-search-cannot-see)";
 
 /** The gateway passes a response whole, though a service may send it in parts. */
 export function streamedResponses({ services }: Baseline): string[] {

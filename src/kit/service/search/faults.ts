@@ -220,7 +220,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: dependency.breakExchange,
     proof: dependency.withheld,
     happens:
-      'The connection to a [dependency](#a-database-and-an-http-port) breaks before a request arrives.',
+      'The connection to a [dependency](service.md#a-database-and-an-http-port) breaks before a request arrives.',
     shows: 'The request was withheld.',
     finds: 'It acknowledges after an error.',
   }),
@@ -356,7 +356,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: workedElsewhere,
     happens:
       "Each server in turn, those with the service's connections first, enters lame-duck mode and starts again, " +
-      '[also as another version](#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, it arrives after the first notice, which the proxy gives up to 10 s ahead of the server.',
+      '[also as another version](service.md#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, it arrives after the first notice, which the proxy gives up to 10 s ahead of the server.',
     shows:
       'The service moved, and finished a message while its server stayed away. A pass names one that moved only once.',
     finds:
