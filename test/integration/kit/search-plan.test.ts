@@ -260,7 +260,10 @@ it('a shutdown in a handler also meets the messages that another service passes 
   const busy = pointsOf(baseline, 'sigterm').filter(
     (each) => each.amidMessages && each.at === 'work',
   );
-  expect(busy.map(({ nth, hold }) => [nth, hold])).toEqual([[1, 2]]);
+  expect(busy.map(({ subject, nth, hold }) => [subject, nth, hold])).toEqual([
+    ['in.created', 1, 2],
+    ['in.paid', 1, 2],
+  ]);
 });
 
 it('each source gets the first message of a shutdown', () => {
@@ -747,7 +750,47 @@ it('the leader of a consumer also steps down while its reader is idle', () => {
 
 it('plans a point once, also if there are more tries than frames', () => {
   const baseline = baselineOf(work([20, 20], 'serial').slice(0, 2));
-  expect(pointsOf(baseline, 'killAfterAck').map(({ nth }) => nth)).toEqual([1, 2]);
+  expect(pointsOf(baseline, 'killAfterAck').map(({ nth, hold }) => [nth, hold])).toEqual([
+    [1, undefined],
+    [1, 0],
+    [2, undefined],
+    [2, 0],
+  ]);
+});
+
+it.each([
+  ['created paid sent', 1, ['in.created']],
+  ['created paid sent', 30, []],
+  ['paid paid paid paid paid', 1, []],
+])(
+  'of %s, %i ms apart, %j needs a signal without a hold to meet a backlog',
+  (kinds, ms, subjects) => {
+    const messages = kinds.split(' ').map((kind, at) => {
+      return { subject: `in.${kind}`, receivedMs: ms * at, ackedMs: Math.max(ms, 20) * at + 20 };
+    });
+    const unheld = pointsOf(baselineOf(messages), 'sigterm').filter(({ hold }) => hold === 0);
+    expect([...new Set(unheld.map(({ subject }) => subject))]).toEqual(subjects);
+  },
+);
+
+it('the delays of a usual handler do not aim at a first one that sets something up', () => {
+  const messages = [900, 100, 100].map((ms, at) => {
+    return { subject: 'in.paid', receivedMs: 1_000 * at, ackedMs: 1_000 * at + ms };
+  });
+  const points = pointsOf(baselineOf(messages), 'disconnect');
+  expect(points.map(({ nth, delay }) => `${nth} + ${delay}`)).toEqual(['2 + 25ms', '2 + 75ms']);
+});
+
+it('each HTTP port of a service gets a point on a route that they share', () => {
+  const steps = [1, 1, 1, 1, 2, 1].flatMap((door, atMs): TimedStep[] => {
+    const route = { service: 'shop', subject: 'http.POST.hook', subscription: 'http.>' };
+    const step = { ...route, door, label: `request ${atMs}`, atMs, isLost: false };
+    return [
+      { ...step, kind: 'request' },
+      { ...step, kind: 'reply', handling: { receivedMs: atMs, workMs: 0 } },
+    ];
+  });
+  expect(pointsOf(baselineOf([], { steps }), 'loseReply').map(({ nth }) => nth)).toEqual([2, 5]);
 });
 
 it('SIGTERM also comes late in a handler, which may begin with a pause', () => {

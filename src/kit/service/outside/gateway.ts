@@ -42,12 +42,19 @@ interface Route {
   readonly kept: KeptConnection;
 }
 
-/** @param observerOf  that of the service on the port; null: none has been started */
-export function createGateway(port: number, observerOf: () => ClientObserver | null): Server {
+/** The service on a port. */
+export interface Owner {
+  readonly observer: ClientObserver;
+  /** Which of its ports that is, from 1. */
+  readonly door: number;
+}
+
+/** @param ownerOf  null: no service has been started on the port */
+export function createGateway(port: number, ownerOf: () => Owner | null): Server {
   const kept = new KeptConnection();
   return createServer({ noDelay: true, keepAliveTimeout: 0, requestTimeout: 0 }, (asked, out) => {
     const agent = new Agent({ keepAlive: true });
-    void forward(asked, out, { port, agent, kept }, observerOf()).then((result) => {
+    void forward(asked, out, { port, agent, kept }, ownerOf()).then((result) => {
       kept.onDone(agent, typeof result === 'string' ? null : result.head);
       respond(out, result);
     });
@@ -74,14 +81,16 @@ async function forward(
   asked: IncomingMessage,
   out: ServerResponse,
   { port, agent, kept }: Route,
-  observer: ClientObserver | null,
+  owner: Owner | null,
 ): Promise<Whole | Failure> {
   const given = await readWhole(asked);
   if (typeof given === 'string') return given;
-  if (observer === null) return 'refused';
+  if (owner === null) return 'refused';
+  const { observer, door } = owner;
   const { method = 'GET', url: path = '/' } = asked;
   const step = {
     ...stepOf(method, path, given.body),
+    door,
     headersDigest: digestOf(asked.rawHeaders.join('\n')),
   };
   const length = given.body.length > 0 && asked.headers['content-length'] === undefined;

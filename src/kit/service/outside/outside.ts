@@ -10,7 +10,7 @@ import type { TestParts } from '../test-parts.js';
 import { parseAddress, type Address } from './address.js';
 import { Dependency } from './dependency.js';
 import { FrontDoor } from './front-door.js';
-import { createGateway } from './gateway.js';
+import { createGateway, type Owner } from './gateway.js';
 import { acceptsConnections, Listener, portPattern } from './listener.js';
 
 /** The options of `nats.dependency()`. */
@@ -36,8 +36,8 @@ export class Outside implements AsyncDisposable {
   readonly #parts: TestParts;
   /** By host and port. */
   readonly #opened = new Map<string, Promise<Dependency>>();
-  /** Each with the observer of the service that got its port. */
-  readonly #doors = new Map<FrontDoor, ClientObserver | null>();
+  /** Each with the service that got its port. */
+  readonly #doors = new Map<FrontDoor, Owner | null>();
   readonly #gateways: Listener[] = [];
   readonly #reserved: Disposable[] = [];
 
@@ -65,7 +65,7 @@ export class Outside implements AsyncDisposable {
     const reserved = await reservePort();
     const { port } = reserved;
     this.#reserved.push(reserved);
-    const owner = (): ClientObserver | null => this.#doors.get(door) ?? null;
+    const owner = (): Owner | null => this.#doors.get(door) ?? null;
     const gateway = await Listener.open(createGateway(port, owner));
     const door = new FrontDoor(port, gateway.port, this.#parts, () => owner() !== null);
     this.#gateways.push(gateway);
@@ -82,9 +82,11 @@ export class Outside implements AsyncDisposable {
       ports.set(each.port, await each.listen(() => ({ ...caller, process: observer.process })));
       await this.#closeIfOver();
     }
+    let doors = 0;
     const rewrite = (text: string): string => {
       for (const [door, owner] of this.#doors)
-        if (owner === null && portPattern(door.port).test(text)) this.#doors.set(door, observer);
+        if (owner === null && portPattern(door.port).test(text))
+          this.#doors.set(door, { observer, door: ++doors });
       return [...ports].reduce(
         (rest, [from, to]) => rest.replace(portPattern(from), `${to}`),
         text,
@@ -92,7 +94,8 @@ export class Outside implements AsyncDisposable {
     };
     const closedPort = async (): Promise<number | null> => {
       for (const [{ port }, owner] of this.#doors)
-        if (owner === observer && !(await acceptsConnections('localhost', port))) return port;
+        if (owner?.observer === observer && !(await acceptsConnections('localhost', port)))
+          return port;
       return null;
     };
     return { rewrite, closedPort };

@@ -111,6 +111,12 @@ export class ClientObserver implements ConnectionObserver {
       .flatMap((subject) => this.#feeds.get(subject) ?? []);
   }
 
+  /** How many consumers it is subscribed to or has pulled from. One inbox may serve several. */
+  get consumerCount(): number {
+    const subscribed = this.consuming.map(({ stream, consumer }) => `${stream}.${consumer}`);
+    return new Set([...subscribed, ...this.#pulled.keys()]).size;
+  }
+
   /** How many publishes `refuse` has met. */
   get refused(): number {
     return this.#refused;

@@ -56,6 +56,8 @@ export interface Expected extends Pick<
 > {
   /** Of the point's exchange; null: its place alone finds it. */
   readonly shape: Shape | null;
+  /** Whether the point's publish is recognised by its body, and not only by its count. */
+  readonly goesByBody?: boolean;
   /** For how long the test does not settle without the point, as one that a timer reaches. */
   readonly lingerMs: number;
 }
@@ -96,6 +98,7 @@ export class ArmedFault {
       slowestHandlerMs: expected?.slowestHandlerMs ?? 0,
       shape: expected?.shape ?? null,
       baseline: expected,
+      goesByBody: expected?.goesByBody,
       onHit: (hit) => void (this.#injection = this.#inject(hit)),
     });
     this.#options = options;

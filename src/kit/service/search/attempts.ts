@@ -29,18 +29,22 @@ export function* attemptsAt(
 ): Generator<TrialFault, void, TrialRun> {
   let point: FaultPoint | null = planned;
   let { shape = null, mayNotRecur: lingers = false } = goal;
+  let goesByBody = ['publish', 'publishAck'].includes(FAULTS[planned.fault].frame?.at ?? '');
   for (let count = 1; point !== null; count++) {
     const lingerMs = lingers ? 2 * baseline.elapsedMs : 0;
     const { failure, proof, trial }: TrialRun = yield {
       point,
-      expected: { ...baseline, lingerMs, shape },
+      expected: { ...baseline, lingerMs, shape, goesByBody },
     };
     if (failure !== null || (shape === null && isHopeless(proof!, goal))) return;
     const isUnreached = proof!.miss === 'unreached';
     if (count >= (trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX))
       point = isAlone ? lastResort(point, proof!) : null;
     // If the size of its request varies, as that of a batch does, the place of an exchange has to do.
-    else if (!isUnreached || shape === null) point = anotherWay(point, proof!, baseline);
+    // So it is with the body of a publish.
+    else if (!isUnreached || (shape === null && !goesByBody))
+      point = anotherWay(point, proof!, baseline);
+    goesByBody &&= !isUnreached;
     lingers ||= isUnreached;
     shape = isUnreached && shape === goal.shape ? (goal.wordedShape ?? null) : null;
   }

@@ -62,7 +62,7 @@ export function atFrames(
     );
     if (goals.length > 0) return goals;
     if (baseline.isOpaque) return HIDDEN;
-    return absent(toStream ? 'no service published to a stream' : NO_FRAMES[trigger]!);
+    return absent(toStream ? 'no service published on a subject of a stream' : NO_FRAMES[trigger]!);
   };
 }
 

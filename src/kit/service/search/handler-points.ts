@@ -14,7 +14,7 @@ import {
   type Point,
   type PointFinder,
 } from './goal.js';
-import { pathsOf, type Path } from './paths.js';
+import { deliveryKey, pathsOf, type Path } from './paths.js';
 import { groupBy, placeOf, sitesIn, withoutIds, type Site } from './sites.js';
 import { noWork, workPoint } from './work-points.js';
 
@@ -164,7 +164,7 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
     (heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs));
   // With one ack for a batch, work begins once for each batch.
   const workNth = (round: number): number =>
-    own.length < site.steps.length ? placeIn(own.length, round) : nthIn(site, round);
+    own.length < site.steps.length ? placeIn(own.length, round) : typicalNth(path, workMs, round);
   const goalsAt = (point: Point, handlerMs: number): Goal[] =>
     delays(handlerMs).map((all) => ({
       points: all.map((ms, round) => ({
@@ -204,8 +204,18 @@ function guessedGoals(point: Point, delaysMs: readonly number[][]): Goal[] {
   return [{ points: Array.from(all, (delay) => ({ ...point, delay })) }];
 }
 
-function nthIn({ places }: Site<Step>, round: number): number {
+function nthIn({ places }: Pick<Path, 'places'>, round: number): number {
   return places[placeIn(places.length, round) - 1]!;
+}
+
+/** As `nthIn`, but of a message that the delays fit. A first one may take much longer, because it sets something up. */
+function typicalNth({ steps, places, ends }: Path, medianMs: number, round: number): number {
+  const timesMs = new Map(ends.map((end) => [deliveryKey(end), end.handling!.workMs ?? 0]));
+  const isTypical = (step: Step): boolean =>
+    Math.abs((timesMs.get(deliveryKey(step)) ?? 0) - medianMs) <= medianMs / PARTS_MAX + QUICK_MS;
+  const typical = places.filter((_, at) => isTypical(steps[at]!));
+  const planned = nthIn({ places }, round);
+  return typical.find((place) => place >= planned) ?? typical.at(-1) ?? planned;
 }
 
 function heldMsOf({ handling, atMs }: TimedStep): number {

@@ -1,5 +1,6 @@
 /** The trials of a search: their points and their order. */
 import { createPrng } from '../../../base/prng.js';
+import { backlogGoals } from './backlog.js';
 import type { Baseline } from './baseline.js';
 import { holdsPartOfItsBatch } from './batches.js';
 import {
@@ -44,7 +45,9 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   for (const fault of options.faults) {
     const goals = FAULTS[fault].points(setting);
     if ('cause' in goals) omitted.push({ fault, ...goals });
-    const planned = ('cause' in goals ? [] : goals)
+    const found = 'cause' in goals ? [] : goals;
+    const queued = needsNoHold(fault, options) ? backlogGoals(fault, found, baseline) : [];
+    const planned = [...found, ...queued]
       .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
       .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
     for (const goal of planned) {

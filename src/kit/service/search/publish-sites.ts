@@ -141,11 +141,21 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
       const mayOverlap =
         (maxOf(lengths) > 1 && (lengths.length < inputs.length || isShared)) ||
         own.some((step) => (ends.get(step)?.length ?? 0) > 1) ||
-        (isShared && new Set(own.map(handlerOf)).size > 1);
+        ((isShared || endOutOfTurn(steps)) && new Set(own.map(handlerOf)).size > 1);
       return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap
         ? `some of a handler's publishes on ${siteText(where)} (lockstep cannot tell them apart)`
         : [];
     });
+  });
+}
+
+/** Whether messages were finished in another order than they came or were stored in. */
+function endOutOfTurn(steps: readonly TimedStep[]): boolean {
+  const ends = steps.filter(({ handling }) => handling !== undefined);
+  return ends.slice(1).some(({ handling, stream, seq = 0 }, at) => {
+    const before = ends[at]!;
+    const isOlder = stream === before.stream && seq < (before.seq ?? 0);
+    return isOlder || handling!.receivedMs < before.handling!.receivedMs;
   });
 }
 

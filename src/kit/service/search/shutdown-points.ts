@@ -7,7 +7,7 @@ import { withHold } from './holds.js';
 import { idleBeforeEach } from './idle-points.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
-import { groupBy, isDurableIn, placeOf, sitesIn, siteText, sourcesIn } from './sites.js';
+import { isDurableIn, placeOf, sitesIn, siteText, sourcesIn } from './sites.js';
 
 /** A shutdown that waits for a quicker handler meets at most one more message. */
 const SLOW_MS = 40;
@@ -56,7 +56,8 @@ function missesNothing({ steps }: KnownService, { streams }: Baseline): boolean 
 }
 
 /**
- * A shutdown that waits for a handler is longer than that of an idle service. Nothing shows after the signal
+ * A shutdown that waits for a handler is longer than that of an idle service, and it may wait only for some kinds.
+ * Nothing shows after the signal
  * which consumers it has deleted, so all have to be durable.
  */
 function amidSlowHandlers(service: KnownService, baseline: Baseline): Goal[] {
@@ -71,7 +72,9 @@ function amidSlowHandlers(service: KnownService, baseline: Baseline): Goal[] {
     ),
   );
   const sourceOf = new Map(inputs.map((step) => [numberOf(step), sourceKey(step)]));
-  return [...groupBy(inputs, sourceKey)].flatMap(([source, own]) => {
+  const sites = sitesIn(inputs, streams);
+  return sites.flatMap(({ steps: own }) => {
+    const source = sourceKey(own[0]!);
     // If one ack covers several messages, work does not begin with each.
     if (!own.every((step) => workMs.has(deliveryKey(step)))) return [];
     // A message from another service has no number in the test, so it counts as 1.
@@ -82,7 +85,7 @@ function amidSlowHandlers(service: KnownService, baseline: Baseline): Goal[] {
     const step =
       slow.find((each) => (sourceOf.get(numberAt(each) + 1) ?? source) !== source) ?? slow[0];
     if (step === undefined) return [];
-    const place = placeOf(step, sitesIn(inputs, streams));
+    const place = placeOf(step, sites);
     const point = { service: name, ...place, at: 'work', hold: numberAt(step) + 1 } as const;
     const handler = {
       of: siteText(place),

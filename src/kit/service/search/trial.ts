@@ -168,7 +168,8 @@ function proofOf(
     const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
     const counts = needsWork || !isOutage(point.fault);
     const { step, circumstances } = armed!;
-    const struck = step?.consumer === undefined ? circumstances.inHand : [step];
+    const struck =
+      step !== null && (step.consumer ?? step.door) !== undefined ? [step] : circumstances.inHand;
     const before = parts.traffic.steps.filter(({ atMs }) => atMs <= circumstances.beganMs);
     const met = FAULTS[point.fault].hits === 'server' ? sourcesMet(point, expected, before) : null;
     const tested = [...(proof.tested ?? []), ...(met?.tested ?? [])];

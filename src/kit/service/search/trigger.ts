@@ -4,6 +4,7 @@ import { poll } from '../../../io/waits.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import type { Step } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
+import { publishRule, type PublishRule } from './aimed-publish.js';
 import type { Baseline } from './baseline.js';
 import { fits, type Shape } from './exchange-shapes.js';
 import { isAtRest, type FaultPoint, type FaultTrigger } from './fault-point.js';
@@ -24,6 +25,8 @@ interface Setting {
   readonly shape: Shape | null;
   /** The trial without a fault; null: the count alone finds the point. */
   readonly baseline: Pick<Baseline, 'services' | 'streams'> | null;
+  /** Whether the point's publish is recognised by its body. */
+  readonly goesByBody?: boolean | undefined;
   /** Called once. At a frame or an exchange, that has not passed yet. */
   readonly onHit: (hit: Hit) => void;
 }
@@ -45,6 +48,7 @@ export class Trigger {
   readonly #part: ExchangePart | null;
   readonly #where: Source;
   readonly #isStray: (step: Step) => boolean;
+  readonly #isAimed: PublishRule;
   #count = 0;
   /** The count at which the trigger came; null: it has not. */
   #dueAt: number | null = null;
@@ -67,6 +71,8 @@ export class Trigger {
     const { stream, consumer, subject } = point;
     this.#where = defined({ stream: hits === 'leader' ? undefined : stream, consumer, subject });
     this.#isStray = strayRule(this.#where, this.#knownSteps, setting.baseline?.streams ?? []);
+    const counted = this.#knownSteps.filter((step) => isAt(this.#where, step, false));
+    this.#isAimed = publishRule(setting.goesByBody === true ? counted : [], point.nth ?? 1);
     traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
     traffic.onWork = (step) => {
       if (this.kind === 'work') this.#onStep(step);
@@ -74,7 +80,7 @@ export class Trigger {
     traffic.exchanges.intercept = (exchange, part) => this.#onExchange(exchange, part);
   }
 
-  /** The point as it was reached, which is later than planned if its place went to another site. */
+  /** The point as it was reached, which has another count than planned if the frames came in another order. */
   get point(): FaultPoint {
     const nth = this.#dueAt;
     if (this.#elsewhere !== null) return { ...this.#point, ...this.#elsewhere };
@@ -164,8 +170,9 @@ export class Trigger {
 
   /** Counts the trigger. */
   #isDue(step: Step | null): boolean {
-    if (this.#isOver || ++this.#count < (this.#point.nth ?? 1) || this.#dueAt !== null)
-      return false;
+    if (this.#isOver) return false;
+    const isCounted = ++this.#count >= (this.#point.nth ?? 1);
+    if (this.#dueAt !== null || !((step && this.#isAimed(step)) ?? isCounted)) return false;
     if (step !== null && this.#isStray(step)) return false;
     this.#dueAt = this.#count;
     return true;

@@ -44,6 +44,16 @@ onServers('a service that is down', () => {
     );
   });
 
+  it('a durable that begins with the last message gets two, or is named', async () => {
+    const [sent, env] = ['paid paid paid paid', { START: 'last' }];
+    expect(await whileDown('paid', sent, env)).toMatchObject({ miss: null, notTested: [] });
+    await expect(whileDown('paid', sent, { ...env, DELETES: 'paid' })).rejects.toThrow(
+      'seq 2: stored, but never delivered',
+    );
+    const { notTested } = await whileDown('paid', 'paid paid paid', env);
+    expect(notTested).toEqual([expect.stringContaining('a second message')]);
+  });
+
   it('before its first message, that one is stored meanwhile', async () => {
     const stop = (env: object): Promise<Proof> =>
       whileDown('paid', 'paid paid', env, { at: 'test', hold: 1, quiet: '300ms' });

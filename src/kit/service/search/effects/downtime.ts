@@ -1,5 +1,5 @@
 /** Stops an idle service, and has a message stored for each of its durables before it starts again. */
-import { numberOf, objectOf } from '../../../../base/json.js';
+import { numberOf, objectOf, textOf } from '../../../../base/json.js';
 import { plain } from '../../../../base/one-line.js';
 import { listed } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
@@ -28,6 +28,8 @@ interface Stop extends Ending {
   readonly consumers: readonly ListedConsumer[];
   /** Those for which a message was stored while it was down. */
   readonly served: readonly ListedConsumer[];
+  /** Those that begin with the last message, and got a second one. */
+  readonly servedTwice?: readonly ListedConsumer[];
 }
 
 /** @internal */
@@ -49,10 +51,19 @@ export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
     return { ...(await endProcess('SIGTERM', on)), consumers, served: [] };
   const isKept = keepsRuleWith(consumers);
   let served: ListedConsumer[] = [];
+  let servedTwice: ListedConsumer[] = [];
   const ending = await endProcess('SIGTERM', on, async () => {
     served = await asHarness(storeForEach(consumers.filter(isDurable), isKept, on));
+    // Such a consumer would also get a single message if the service had deleted it.
+    servedTwice = await asHarness(
+      storeForEach(
+        served.filter((each) => startOf(each) === 'last'),
+        isKept,
+        on,
+      ),
+    );
   });
-  return { ...ending, consumers, served };
+  return { ...ending, consumers, served, servedTwice };
 }
 
 /** @internal */
@@ -64,19 +75,24 @@ export function stopped(stop: Stop | Shutdown, on: Injection): Proof {
       stop,
       `${on.service.group}${on.point.at === 'idle' ? ' while idle' : ' in a handler'}`,
     );
-  const { consumers, served } = stop;
+  const { consumers, served, servedTwice = [] } = stop;
   if (consumers.length === 0) return proof;
   const whileDown = `that is stored while ${on.service.group} is down`;
   if (served.length === 0)
     return { ...proof, notTested: [...proof.notTested, `a message ${whileDown}`] };
   const left = new Set(consumers.filter((each) => !served.includes(each)).map(consumerText));
   const untested = left.size === 0 ? [] : [`a message for ${listed([...left])} ${whileDown}`];
+  const second = (each: ListedConsumer): string =>
+    `a second message on a subject of ${consumerText(each)} ${whileDown}`;
+  const single = served.filter(
+    (each) => startOf(each).startsWith('last') && !servedTwice.includes(each),
+  );
   const text = `${proof.text}, and a message was stored while it was down`;
   return {
     ...proof,
     text,
-    tested: [`a message ${whileDown}`],
-    notTested: [...proof.notTested, ...untested],
+    tested: [`a message ${whileDown}`, ...servedTwice.map(second)],
+    notTested: [...proof.notTested, ...untested, ...single.map(second)],
   };
 }
 
@@ -91,6 +107,10 @@ function sourcesOf(
   return [...consumers, ...(hasRequests ? [null] : [])].map(
     (each) => (to) => (each === null || to === null ? each === to : isFor(each, to)),
   );
+}
+
+function startOf({ info }: ListedConsumer): string {
+  return textOf(objectOf(info['config'])['deliver_policy']);
 }
 
 function consumerText(consumer: ListedConsumer): string {

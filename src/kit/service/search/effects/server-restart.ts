@@ -62,9 +62,7 @@ async function crashAndStart(on: Injection): Promise<Restart> {
     return (isLeaders ? lead?.server : undefined) ?? service.server() ?? parts.servers[0]!;
   };
   const planned = serverOf(first);
-  const consumers = new Set(
-    proxies.observer.consuming.map(({ stream, consumer }) => `${stream} ${consumer}`),
-  );
+  const { consumerCount } = proxies.observer;
   if (point.server === 'other') await moveAway(planned, on);
   // A watch may have got a new consumer at that reconnect.
   const lead = point.server === 'other' ? await leadOf(on).catch(() => first) : first;
@@ -74,7 +72,7 @@ async function crashAndStart(on: Injection): Promise<Restart> {
   await servers.start(server);
   await servers.untilHealthy();
   const led = server === lead?.server ? lead.led : null;
-  const hasOthers = parts.servers.length > 1 && consumers.size > 1;
+  const hasOthers = parts.servers.length > 1 && consumerCount > 1;
   return { endedMs: Date.now(), server, led, wasConnected, hasOthers };
 }
 

@@ -188,6 +188,15 @@ it('a client reads a watch before its first delivery', () => {
   expect(observer.consuming).toEqual([{ stream: 'KV_b', consumer: 'W' }]);
 });
 
+it('two consumers that share an inbox count as two', () => {
+  const observer = new ClientObserver(new Traffic(), 'worker');
+  const { there } = new Connection(observer, USER, () => 0);
+  there.write('SUB _INBOX.* 1\r\n');
+  for (const name of ['a', 'b', 'a'])
+    there.write(frame(`PUB $JS.API.CONSUMER.MSG.NEXT.IN.${name} _INBOX.${name}`, ''));
+  expect(observer.consumerCount).toBe(2);
+});
+
 describe('a retry is expected', () => {
   function connect(observer: ClientObserver): Connection {
     const connection = new Connection(observer, USER, () => 0);
