@@ -1,5 +1,5 @@
 /** Finds what a stream has to remove by itself and still keeps, and replicas that end differently. */
-import { maxOf, minOf, sumOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
 import { counted, grouped, listed } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -37,8 +37,8 @@ export class Leftovers {
   readonly #spent: readonly number[];
   /** By server, in rising order. */
   readonly #expired: ReadonlyMap<string, readonly number[]>;
-  /** By server: the last overdue message that it was seen to have removed. */
-  readonly #cleared = new Map<string, number>();
+  /** By server: the overdue messages that it was seen to have removed. They are due in any order. */
+  readonly #cleared = new Map<string, Set<number>>();
 
   constructor(stream: TestedStream, seen: Seen, options: LeftoversOptions) {
     this.#stream = stream;
@@ -96,8 +96,9 @@ export class Leftovers {
   async #overdue(): Promise<Obstacle | null> {
     const { clients } = this.#stream;
     for (const { server, held } of this.#seen.copies) {
+      const cleared = getOrInsert(this.#cleared, server, () => new Set());
       const isOverdue = (seq: number): boolean =>
-        seq > (this.#cleared.get(server) ?? 0) &&
+        !cleared.has(seq) &&
         clients.some((client) => (client.overdueMs?.(held.get(seq)!) ?? Infinity) < Date.now());
       const seqs = this.#spentIn(held).filter(isOverdue);
       const [seq] = await this.#stillOn(server, seqs);
@@ -105,7 +106,7 @@ export class Leftovers {
         const text = `${server} keeps message ${grouped(seq)} long after its time to live`;
         return { symptom: 'lingering', ...(await this.#spentOnAll()), isFinal: true, text };
       }
-      if (seqs.length > 0) this.#cleared.set(server, seqs.at(-1)!);
+      for (const each of seqs) cleared.add(each);
     }
     return null;
   }

@@ -120,7 +120,7 @@ export interface ReportedCopy extends Copy, Reports {
 
 /**
  * @param mayRemove  whether some of its messages can have gone while it was read
- * @param hasMarkers  whether it counts delete markers, which a reading leaves out
+ * @param hasMarkers  whether it counts delete markers, which can go at any time
  */
 export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boolean): Obstacle[] {
   const own = refuted(copy, mayRemove, hasMarkers);
@@ -181,11 +181,12 @@ function wrongBytes(
 }
 
 function refuted(
-  { server, held, before, after }: ReportedCopy,
+  { server, held: messages, markers, before, after }: ReportedCopy,
   mayRemove: boolean,
   hasMarkers: boolean,
 ): Obstacle[] {
-  const first = minOf(held.keys());
+  const held = new Set([...messages.keys(), ...(markers?.keys() ?? [])]);
+  const first = minOf(held);
   const ofFirst: Obstacle[] = [];
   if (first < before.first) {
     const text = `${server} reports ${grouped(before.first)} as its first message, and holds ${grouped(first)}`;

@@ -134,9 +134,13 @@ export class Recovery {
     return info !== null && new Room(this.#stream).takesSteps(objectOf(info['state']));
   }
 
-  /** Waits until the stream takes any message. */
+  /** Waits until the stream takes any message. To store one without an answer is no progress. */
   open(): Promise<Obstacle | null> {
-    return this.#watch.until(() => this.#mark(1));
+    const { last } = this.#options.monitor.furthest(this.#stream.name);
+    return this.#watch.until(
+      () => this.#mark(1),
+      () => this.#watch.stored(last),
+    );
   }
 
   /** Waits until it takes a sample of its load through each server. */

@@ -56,8 +56,11 @@ export class StallWatch {
     };
   }
 
-  readonly stored = (): number =>
-    sumOf([...this.#options.monitor.copiesOf(this.#stream.name).values()], ({ last }) => last);
+  /** How far all its copies have come. @param upTo  later sequences do not count */
+  readonly stored = (upTo = Infinity): number =>
+    sumOf([...this.#options.monitor.copiesOf(this.#stream.name).values()], ({ last }) =>
+      Math.min(last, upTo),
+    );
 
   /**
    * Errors: interrupted.
@@ -66,7 +69,7 @@ export class StallWatch {
    */
   async until(
     attempt: () => Promise<Obstacle | null>,
-    progressOf = this.stored,
+    progressOf: () => number = this.stored,
     timerMs?: number,
   ): Promise<Obstacle | null> {
     const { monitor, signal, onWait, stallAtMostMs: limits } = this.#options;

@@ -23,6 +23,8 @@ type Pair = readonly [before: Tailed, after: Tailed];
 type Excuses = Pick<Disturbances, 'isStruck' | 'mayHaveRecovered'>;
 
 export class TailOrder {
+  /** How many of its messages had no sequence. */
+  malformed = 0;
   #latest: Tailed = { seq: 0, deliverySeq: 0, atMs: 0 };
   readonly #jumps: Pair[] = [];
   /** The second one has a number that was used before. */
@@ -69,7 +71,16 @@ export class TailOrder {
       ...this.#reuses.filter(([one, next]) => !faults.mayHaveRecovered(one.atMs, next.atMs)),
     ];
     const amount = sumOf(back, ([before, after]) => Math.max(1, before.seq - after.seq + 1));
+    const text = `an ${PART} got ${counted(this.malformed, 'message')} without a sequence`;
+    const changed: Obstacle = {
+      symptom: 'changed',
+      amount: this.malformed,
+      parts: [PART],
+      isFinal: true,
+      text,
+    };
     return [
+      ...(this.malformed > 0 ? [changed] : []),
       ...proven('skipped', PART, skipped, (seq, amount) => {
         return `an ${PART} skipped ${counted(amount, 'message')} that it holds, the first is ${grouped(seq)}`;
       }),

@@ -105,7 +105,8 @@ export class StreamWatch implements Watched {
       this.#note(received.seq, message);
       if (message) this.held.add(received.seq);
     };
-    return tailUntil(reader, { stream, from }, { onStart, onMessage }, signal);
+    const onMalformed = (): void => void this.order.malformed++;
+    return tailUntil(reader, { stream, from }, { onStart, onMessage, onMalformed }, signal);
   }
 
   /**

@@ -36,11 +36,12 @@ const CONFIRM_WITHIN_MS = 5_000;
  * Resolves after the signal.
  *
  * @param config  the consumer's, as the servers report it
+ * @param onDelivery  gets null for a message that is neither a delivery nor a status
  */
 export async function consumeUntil(
   { connection, prefix }: JetStreamAdmin,
   { stream, config }: { readonly stream: string; readonly config: Json },
-  onDelivery: (delivery: Delivery) => void,
+  onDelivery: (delivery: Delivery | null) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const fields = new ReplySubject();
@@ -49,7 +50,8 @@ export async function consumeUntil(
     const callback = (error: unknown, message: Msg): void => {
       if (error !== null) return;
       const { subject, data, headers, reply = '' } = message;
-      if (fields.read(Buffer.from(reply)) !== null) return answerStatus(connection, message);
+      if (fields.read(Buffer.from(reply)) !== null)
+        return headers?.code ? answerStatus(connection, message) : onDelivery(null);
       const ack = (): Promise<boolean> =>
         connection.request(reply, '+ACK', { timeout: CONFIRM_WITHIN_MS }).then(
           (answer) => answer.headers?.hasError !== true,

@@ -16,13 +16,15 @@ export interface TailListener {
   /** A consumer is requested, and takes the place of the one before. */
   readonly onStart: (startSeq: number) => void;
   readonly onMessage: (message: Received, deliverySeq: number) => void;
+  /** A message is neither a delivery nor a status. */
+  readonly onMalformed: () => void;
 }
 
 /** Resolves after the signal. */
 export async function tailUntil(
   admin: JetStreamAdmin,
   { stream, from }: { readonly stream: string; readonly from: number },
-  { onStart, onMessage }: TailListener,
+  { onStart, onMessage, onMalformed }: TailListener,
   signal: AbortSignal,
 ): Promise<void> {
   const { connection } = admin;
@@ -33,7 +35,8 @@ export async function tailUntil(
     if (error !== null) return;
     frames++;
     const { subject, data, headers, reply = '' } = message;
-    if (fields.read(Buffer.from(reply)) !== null) return answerStatus(connection, message);
+    if (fields.read(Buffer.from(reply)) !== null)
+      return headers?.code ? answerStatus(connection, message) : onMalformed();
     const { seq, timestamp, deliverySeq } = fields;
     startSeq = seq + 1;
     onMessage({ subject, data, headers, seq, timestamp }, deliverySeq);

@@ -69,7 +69,8 @@ export function comparisonOf(
     const gaps = [...row.cells.flatMap(({ runs }) => runs), ...pairsOf(row).flat()].flatMap(
       ({ seed, gap }) => (gap === null ? [] : `seed ${seed}: ${gap}`),
     );
-    const against = way === undefined ? `on ${about.old}` : `with restarts of ${about.old}`;
+    const before = about.old === about.new ? `the old ${about.old}` : about.old;
+    const against = way === undefined ? `on ${before}` : `with restarts of ${before}`;
     // Amounts that count as equal may still differ, so the reader gets them.
     const symptoms =
       result === 'fails on both' ? largerOf(next, old) : suspect === null ? [] : [suspect];

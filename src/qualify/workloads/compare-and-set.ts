@@ -6,6 +6,7 @@
 import { countsBy, getOrInsert } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
+import { subjectOf } from '../../nats/jetstream/batches.js';
 import { foundInStore, type Published } from '../ledger.js';
 import { EXPECTED_REVISION } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
@@ -50,7 +51,7 @@ class CompareAndSet implements Client {
   readonly #revisions = new Map<string, number>();
   /** The revisions under which a read returned something that was never written to its key. */
   readonly #misread: number[] = [];
-  /** The writes that expected the revision of a key which was gone. */
+  /** The writes that expected the revision of a key which was gone, or none in spite of its marker. */
   readonly #outdated = new Set<Published>();
   /** The writes that expected the revision of another subject. */
   readonly #borrowed = new Set<Published>();
@@ -204,11 +205,26 @@ class CompareAndSet implements Client {
     const writes = [...(triesWrong ? [...later, ...wrong] : []), revision];
     const sent = await Promise.all(writes.map((expected) => this.#send(key, expected)));
     if (triesWrong && later.length > 0) this.#borrowed.add(sent[0]!.message);
+    const created = revision > 0 ? sent[writes.indexOf(0)]?.message : undefined;
+    if (created !== undefined && (await this.#followsMarker(created, revision)))
+      this.#outdated.add(created);
     const unanswered = sent.find(({ failure, isRefused }) => failure !== null && !isRefused);
     const { message, failure, isRefused } = unanswered ?? sent.at(-1)!;
     return isRefused && (await this.#wasUnrivalled(message, revision))
       ? UNFOUNDED_CONFLICT
       : failure;
+  }
+
+  /** Whether it was stored, and that revision is a delete marker of its key which is still there. */
+  async #followsMarker({ subject, seq }: Published, revision: number): Promise<boolean> {
+    const { admin, stream, identify } = this.#context;
+    if (seq === null || seq <= revision) return false;
+    const stored = await admin.messageAt(stream, revision).catch(() => null);
+    return (
+      stored !== null &&
+      subjectOf(stored) === subject &&
+      identify(foundInStore(stored)) === undefined
+    );
   }
 
   /** Whether no other write and no removal can explain a conflict. */
@@ -245,7 +261,7 @@ class CompareAndSet implements Client {
     const last = await admin.lastMessage(stream, key);
     this.#revisions.set(key, last?.seq ?? 0);
     const message = last === null ? undefined : identify(foundInStore(last));
-    if (last === null || message === undefined) return;
+    if (last === null || (message === undefined && subjectOf(last) === key)) return;
     if (message?.subject === key && (message.seq ?? last.seq) === last.seq)
       this.#read.set(message, last.seq);
     else this.#misread.push(last.seq);

@@ -162,7 +162,9 @@ export class TestedConsumer implements Client, Changeable {
     return consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal);
   }
 
-  take(delivery: Delivery): void {
+  /** @param delivery  null: one without a sequence, which cannot be acknowledged */
+  take(delivery: Delivery | null): void {
+    if (delivery === null) return void this.#deliveries.foreign++;
     const { identify } = this.#context;
     this.#passes.add(delivery, Date.now());
     const found = identify(foundInDelivery(delivery));

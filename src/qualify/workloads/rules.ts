@@ -88,6 +88,6 @@ function arePushedOut(
 /** Whether the reading proves that this sequence holds none of these messages, and never did. */
 export function excludes(seen: Seen, seq: number, messages: readonly Published[]): boolean {
   if (messages.some((message) => seen.seqOf(message) === seq)) return false;
-  if (seen.held.has(seq) || seen.isAcknowledged(seq)) return true;
+  if (seen.held.has(seq) || seen.markers.has(seq) || seen.isAcknowledged(seq)) return true;
   return seen.removedMs(seq) === Infinity && [...seen.held.keys()].some((later) => later > seq);
 }

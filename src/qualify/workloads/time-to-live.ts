@@ -12,7 +12,7 @@ import type { Client, Context, Workload } from './workload.js';
 
 const SECONDS = [1, 2, 4];
 const LONG_SECONDS = 1_000_000;
-/** Servers raise a message's time to that of their delete markers. */
+/** Servers raise a message's time to that of their delete markers, unless a subject keeps only one message. */
 const MARKER_NS_MAX = 30e9;
 
 export const timeToLive: Workload = {
@@ -56,7 +56,9 @@ class TimeToLive implements Client {
     const seconds =
       message.sentMs < disturbances.overMs ? undefined : this.#shortLived.get(message);
     const markerMs = maxOf(
-      configs().map((each) => numberOf(each['subject_delete_marker_ttl']) / 1e6),
+      configs()
+        .filter((each) => each['max_msgs_per_subject'] !== 1)
+        .map((each) => numberOf(each['subject_delete_marker_ttl']) / 1e6),
     );
     const lifeMs = Math.max(1_000 * (seconds ?? Infinity), markerMs);
     return (message.acknowledgedMs ?? Infinity) + lifeMs + EXPIRY_GRACE_MS;

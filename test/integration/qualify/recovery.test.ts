@@ -1111,3 +1111,32 @@ it.each([
     expect((await recovery.replicas.inspect())?.symptom).toBe(symptom);
   },
 );
+
+it('a later message that was due first does not hide one that outlives its time', async () => {
+  const { stream, monitor, admin } = await afterFaults({});
+  const [long, short] = [stream.ledger.add('S', 16, 0), stream.ledger.add('S', 16, 0)];
+  const due = new Set([short]);
+  const overdueMs = (message: Published): number => (due.has(message) ? 0 : Infinity);
+  Object.assign(stream, { clients: [{ isSpent: () => true, overdueMs }] });
+  const kept = new Map([[1, long]]);
+  const copies = [{ server: 'n1', held: new Map(kept).set(2, short), upTo: Infinity }];
+  const options = { admin, monitor, servers: ['n1'], read: () => Promise.resolve(kept) };
+  const leftovers = new Leftovers(stream, { ...NOTHING, copies }, options);
+  expect((await leftovers.find())?.isFinal).toBeUndefined();
+  due.add(long);
+  expect(await leftovers.find()).toMatchObject({ symptom: 'lingering', isFinal: true });
+});
+
+it('a stream that stores messages and acknowledges none has stalled', async () => {
+  const { stream, recovery, monitor } = await afterFaults({});
+  const copy = { ...monitor.copiesOf('S').get('n1')! };
+  vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map([['n1', copy]]));
+  vi.spyOn(stream.publisher, 'mark').mockImplementation(() => Promise.resolve(++copy.last > 4));
+  expect(await recovery.open()).toMatchObject({ symptom: 'unavailable' });
+});
+
+it('a delivery without a sequence is changed', async () => {
+  const { stream, recovery } = await afterFaults({});
+  stream.consumers[0]!.take(null);
+  expect(await recovery.proofs(NOTHING)).toMatchObject([{ symptom: 'changed', amount: 1 }]);
+}, 60_000);

@@ -255,3 +255,17 @@ it('the messages of a copy that cannot be read take bytes too', () => {
   const weights = { least: () => 0, most: () => 0, marker: 0, smallest: 46, largest: 500 };
   expect(misweighed(copy, weights)[0]?.text).toBe('n2 reports 0 bytes, and holds at least 230');
 });
+
+it.each([
+  [1, 2, []],
+  [1, 1, ['counts']],
+  [2, 2, ['first sequence']],
+])(
+  'a copy of a marker and a message reports the first as %i, and %i in all',
+  (first, messages, parts) => {
+    const before = { first, last: 2, messages };
+    const content = { held: new Map([[2, acknowledged()]]), markers: new Map([[1, 'a']]) };
+    const copy = { server: 'n1', upTo: Infinity, before, after: before, ...content };
+    expect(miscount(copy, true, true).flatMap((each) => each.parts)).toEqual(parts);
+  },
+);

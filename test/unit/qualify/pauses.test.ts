@@ -284,6 +284,17 @@ it('a consumer that delivers only some messages is named, and so is a copy that 
   }
 });
 
+it.each([
+  [1, [[]]],
+  [0.25, [[], MIXED_WORK]],
+])('a stream with sources and a first_seq has copied a share of %d', (share, result) => {
+  const [copy] = runOf('mirror', { pause: [0, 0] });
+  Object.assign(copy.config, { sources: [{ name: 'A' }], first_seq: 1_001 });
+  for (const each of copy.watch.sightings.get('n1')!)
+    Object.assign(each, { last: 1_000 + Math.ceil(share * each.last) });
+  expect(noted(copy, 0, 40_000)).toEqual(result);
+});
+
 const FULL = { discard: 'new', max_msgs: 10 };
 
 it.each<[Part, Given, Given]>([

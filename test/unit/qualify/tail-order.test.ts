@@ -47,3 +47,8 @@ it.each<[number[], Given, boolean]>([
 ])('the deliveries %j, with %j, let it judge: %s', (seqs, given, hasJudged) => {
   expect(orderOf(seqs, given).hasJudged(faults)).toBe(hasJudged);
 });
+
+it('a message without a sequence is changed', () => {
+  const order = Object.assign(new TailOrder(), { malformed: 2 });
+  expect(order.obstacles([], faults)).toMatchObject([{ symptom: 'changed', amount: 2 }]);
+});

@@ -48,7 +48,7 @@ onServers('consumers of a scenario', () => {
         consumeUntil(
           admin,
           { stream: 'S', config: { durable_name: 'books' } },
-          ({ ack }) => void ack(),
+          (delivery) => void delivery?.ack(),
           signal,
         ),
     ],

@@ -56,7 +56,7 @@ onServers('workloads', () => {
         deleting,
         admin.deleteMessage('COPY', 1),
         publishOnce(admin.connection, foreign, 60_000),
-        consumeUntil(admin, thief, ({ ack }) => void ack(), signal),
+        consumeUntil(admin, thief, (delivery) => void delivery?.ack(), signal),
       ]);
     });
     expect(summary.streams.map(({ symptom }) => symptom)).toEqual([

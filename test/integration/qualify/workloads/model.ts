@@ -145,8 +145,9 @@ export class Model {
     );
   }
 
-  messageAt(_: string, seq: number): Promise<Stored | null> {
-    return Promise.resolve(this.messages.get(seq) ?? null);
+  messageAt(_: string, seq: number): Promise<StoredMessage | null> {
+    const stored = this.messages.get(seq);
+    return Promise.resolve(stored === undefined ? null : this.#asRead(stored));
   }
 
   async lastMessage(_: string, subject: string): Promise<StoredMessage | null> {
@@ -160,7 +161,7 @@ export class Model {
   }
 
   #asRead({ subject, payload, ...last }: Stored): StoredMessage {
-    const headers = Buffer.from((last.headers as MsgHdrsImpl).encode());
+    const headers = Buffer.from((last.headers as MsgHdrsImpl | undefined)?.encode() ?? []);
     return { ...last, subject: Buffer.from(subject), headers, payload };
   }
 

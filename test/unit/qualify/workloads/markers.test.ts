@@ -1,0 +1,67 @@
+/** A delete marker is a message of its subject, and excuses nothing else. The stream has one, as 5. */
+import { expect, it } from 'vitest';
+import { createPrng } from '../../../../src/base/prng.js';
+import { EXPIRY_GRACE_MS } from '../../../../src/qualify/limits.js';
+import { EXPECTED_REVISION } from '../../../../src/qualify/publisher.js';
+import { Ledger } from '../../../../src/qualify/ledger.js';
+import { compareAndSet } from '../../../../src/qualify/workloads/compare-and-set.js';
+import { excludes } from '../../../../src/qualify/workloads/rules.js';
+import { timeToLive } from '../../../../src/qualify/workloads/time-to-live.js';
+import type { Context, Seen } from '../../../../src/qualify/workloads/workload.js';
+import { NOTHING } from '../../../support/after-faults.js';
+
+const KEY = 's.lockstep-key1';
+const SEEN: Seen = {
+  ...NOTHING,
+  passedMs: (seqs) => seqs.map(() => Infinity),
+  markers: new Map([[5, { subject: KEY }]]),
+};
+
+/** It stores only the first message that expects the revision `takes`, or none. */
+function contextOf({ config = {}, subject = KEY, takes = '', stays = true }): Context {
+  const ledger = new Ledger(0);
+  const marker = { seq: 5, subject: Buffer.from(subject), headers: Buffer.alloc(0) };
+  const send = (to: string, headers: Record<string, string>): object => {
+    const message = ledger.add(to, 16, 0);
+    const isTaken = ledger.acknowledged.size === 0 && (headers[EXPECTED_REVISION] ?? '') === takes;
+    if (isTaken) Object.assign(message, { seq: 6, acknowledgedMs: 0 });
+    if (isTaken) ledger.acknowledged.add(6);
+    return { message, failure: isTaken ? null : 'no answer', isConflict: false };
+  };
+  return {
+    configs: () => [{ name: 'S', subjects: ['s.*'], ...config }],
+    admin: { lastMessage: () => marker, messageAt: () => Promise.resolve(stays ? marker : null) },
+    disturbances: { areOn: false, overMs: 0 },
+    identify: () => undefined,
+    publisher: { send },
+    prng: createPrng(1),
+    ledger,
+  } as unknown as Context;
+}
+
+it.each([
+  [{ takes: '5' }, []],
+  [{ takes: '0' }, ['overwritten']],
+  [{ takes: '0', stays: false }, []],
+  [{ takes: '5', subject: 's.other' }, ['changed']],
+])('a compare-and-set after a marker, with %j', async (given, symptoms) => {
+  const client = compareAndSet.clientOf(contextOf(given));
+  await client.load!.step();
+  expect((await client.audit(SEEN)).map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it.each([
+  [1, 2_000],
+  [2, 30_000],
+])('with %i of a subject, a message of 2 s lives for %i ms', async (limit, lifeMs) => {
+  const context = contextOf({
+    config: { subject_delete_marker_ttl: 30e9, max_msgs_per_subject: limit },
+  });
+  const client = timeToLive.clientOf(context);
+  await client.load!.step();
+  expect(client.overdueMs!(context.ledger.messages[0]!)).toBe(lifeMs + EXPIRY_GRACE_MS);
+});
+
+it('its sequence never held a message of a client', () => {
+  expect([4, 5].map((seq) => excludes(SEEN, seq, []))).toEqual([false, true]);
+});
