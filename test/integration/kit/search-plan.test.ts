@@ -3,7 +3,11 @@ import { createPrng } from '../../../src/base/prng.js';
 import type { TimedStep } from '../../../src/kit/service/proxy/traffic.js';
 import { attemptsAt, lastResort } from '../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../src/kit/service/search/baseline.js';
-import { idleInstances, repliesInParts } from '../../../src/kit/service/search/blind-spots.js';
+import {
+  idleInstances,
+  kindsMissingIn,
+  repliesInParts,
+} from '../../../src/kit/service/search/blind-spots.js';
 import { Coverage } from '../../../src/kit/service/search/coverage.js';
 import type { FaultPoint, ServiceFault } from '../../../src/kit/service/search/fault-point.js';
 import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';
@@ -13,6 +17,7 @@ import type { Trial } from '../../../src/kit/service/search/report.js';
 import { sourcesMet } from '../../../src/kit/service/search/late-sources.js';
 import { missedConsumers } from '../../../src/kit/service/search/missed-consumers.js';
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
+import { sourcesLeftOut } from '../../../src/kit/service/search/work-points.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
 
 const STREAM = { name: 'IN', subjects: ['in.>'], durables: ['books'], hasConsumer: true };
@@ -781,6 +786,58 @@ it('the delays of a usual handler do not aim at a first one that sets something 
   expect(points.map(({ nth, delay }) => `${nth} + ${delay}`)).toEqual(['2 + 25ms', '2 + 75ms']);
 });
 
+it('a kind that only the ack of another covers gets a point there', () => {
+  const messages = work([20, 20], 'serial', (at) => Number(at === 6)).map((each, at) =>
+    at % 2 === 0 ? { ...each, end: null } : each,
+  );
+  expect(pointsOf(baselineOf(messages), 'loseAck').map(({ nth }) => nth)).toContain(4);
+});
+
+it('a partition that meets two kinds in hand stands for neither', () => {
+  const baseline = baselineOf(work([20, 20], 'serial', (at) => Number(at === 2)));
+  expect(sourcesLeftOut(baseline)).toEqual([
+    'a partition during the work on in.created and in.paid',
+  ]);
+});
+
+describe('two messages of different kinds', () => {
+  const withFrames = (
+    secondMs: number,
+    ...frames: Pick<TimedStep, 'kind' | 'subject'>[]
+  ): Baseline => {
+    const messages = [
+      { subject: 'in.created', receivedMs: 0, ackedMs: 100 },
+      { subject: 'in.paid', receivedMs: secondMs, ackedMs: secondMs + 100 },
+    ];
+    const added = frames.map((frame, at) => ({
+      ...frame,
+      service: 'shop',
+      label: 'a',
+      atMs: 61 + at,
+      isLost: false,
+    }));
+    const steps = [...stepsOf(messages), ...added].sort((one, other) => one.atMs - other.atMs);
+    return baselineOf(messages, { steps });
+  };
+
+  it.each([
+    [60, 1],
+    [200, 0],
+  ])('that are %i ms apart leave %i publish in doubt', (ms, count) => {
+    expect(mixedPublishes(withFrames(ms, { kind: 'publish', subject: 'out' }))).toHaveLength(count);
+  });
+
+  it('with a mapped publish get a point that no core message can take', () => {
+    const baseline = withFrames(
+      200,
+      { kind: 'publish', subject: 'old.progress' },
+      { kind: 'publish', subject: 'old.out' },
+      { kind: 'publishAck', subject: 'old.out' },
+    );
+    expect(pointsOf(baseline, 'losePublish')).toMatchObject([{ subject: 'old.out', nth: 1 }]);
+  });
+});
+
 it('each HTTP port of a service gets a point on a route that they share', () => {
   const steps = [1, 1, 1, 1, 2, 1].flatMap((door, atMs): TimedStep[] => {
     const route = { service: 'shop', subject: 'http.POST.hook', subscription: 'http.>' };
@@ -790,7 +847,11 @@ it('each HTTP port of a service gets a point on a route that they share', () => 
       { ...step, kind: 'reply', handling: { receivedMs: atMs, workMs: 0 } },
     ];
   });
-  expect(pointsOf(baselineOf([], { steps }), 'loseReply').map(({ nth }) => nth)).toEqual([2, 5]);
+  const baseline = baselineOf([], { steps });
+  expect(pointsOf(baseline, 'loseReply').map(({ nth }) => nth)).toEqual([2, 5]);
+  expect(kindsMissingIn(steps.slice(-2), baseline.services[0]!, [])).toEqual([
+    'http.> on its HTTP port 2',
+  ]);
 });
 
 it('SIGTERM also comes late in a handler, which may begin with a pause', () => {

@@ -67,6 +67,8 @@ export class ClientObserver implements ConnectionObserver {
   /** The subscriptions through which it has got work. */
   readonly #used = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
+  /** The requests that it has received, by reply subject. Another client may listen to the same ones. */
+  readonly #received = new Map<string, OwnStep>();
   #process: ClientProcess;
   #refusal: Refusal = { fits: () => false, untilMs: 0 };
   #refused = 0;
@@ -222,7 +224,7 @@ export class ClientObserver implements ConnectionObserver {
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
     if (reply === null) return this.#pass(step, connection.isOpen);
     const asked = { ...step, headersDigest: digestOf(headers) };
-    setBounded(this.#traffic.received, reply, asked);
+    for (const each of [this.#received, this.#traffic.received]) setBounded(each, reply, asked);
     return this.receive(asked, connection);
   }
 
@@ -257,7 +259,7 @@ export class ClientObserver implements ConnectionObserver {
     if (delivery !== null) return this.#onAck(frame, delivery, connection);
     const answered = this.#traffic.requests.get(subject);
     if (answered !== undefined) answered.mayBeStored = false;
-    const request = this.#traffic.received.get(subject);
+    const request = this.#received.get(subject) ?? this.#traffic.received.get(subject);
     if (request !== undefined) {
       // A stream may store the replies, and confirm each one.
       const isStored = reply !== null && !subject.startsWith(INBOX);

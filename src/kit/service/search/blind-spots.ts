@@ -4,8 +4,8 @@ import { counted, duration, listed } from '../../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/descriptions.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { furtherReplies, pathsOf } from './paths.js';
-import { siteOf, siteText, sitesIn, type Site } from './sites.js';
+import { furtherReplies, pathsOf, portSuffix } from './paths.js';
+import { groupBy, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** It stands for the limits that all searches share, which the manual lists. */
 export const ANYTHING_ELSE =
@@ -104,8 +104,15 @@ export function kindsMissingIn(
   streams: Baseline['streams'],
 ): string[] {
   const sites = sitesIn(inputsIn(steps), streams);
-  const seen = new Set(later.map((step) => siteOf(step, sites, streams)));
-  return sites.filter((site) => !seen.has(site)).map(({ where }) => siteText(where));
+  const seen = groupBy(
+    later,
+    (step) => `${sites.indexOf(siteOf(step, sites, streams)!)}${portSuffix(step)}`,
+  );
+  return sites.flatMap(({ where, steps: own }, at) =>
+    [...new Set(own.map(portSuffix))].flatMap((port) =>
+      seen.has(`${at}${port}`) ? [] : `${siteText(where)}${port}`,
+    ),
+  );
 }
 
 /** `orders.*.paid` for `orders.17.paid` and `orders.18.paid`. The list is empty if it has one subject. */

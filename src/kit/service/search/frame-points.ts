@@ -7,7 +7,7 @@ import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js'
 import { furtherReplies } from './paths.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
 import { numbersOf } from './sends.js';
-import { isAt, sitesIn } from './sites.js';
+import { isAt, partsOf, sitesIn } from './sites.js';
 
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
@@ -23,7 +23,7 @@ export function isTriggeredBy(trigger: FaultTrigger, { kind }: Step): boolean {
 
 interface Choice {
   readonly tries: number;
-  /** Counts only the publishes that a stream stores. */
+  /** Takes only the publishes that a stream stores. */
   readonly toStream?: boolean;
   /** One more try. Other code handles an empty state, and the rest of a batch. */
   readonly edge?: 'first' | 'last' | undefined;
@@ -36,12 +36,16 @@ export function atFrames(
   return ({ baseline, options }) => {
     const isStored = storedIn(baseline);
     // A core message may be lost by design.
-    const counts = (step: Step): boolean =>
-      isTriggeredBy(trigger, step) && (!toStream || isStored(step));
+    const isMeant = (step: Step): boolean => !toStream || isStored(step);
     // No work follows the last frame, so it shows no recovery.
     const hasEdge = edge === 'first' || (edge === 'last' && options.recoverWithin === undefined);
     const goals = baseline.services.flatMap(({ name: service, steps }) =>
-      sitesIn(steps.filter(counts), baseline.streams)
+      sitesIn(
+        steps.filter((step) => isTriggeredBy(trigger, step)),
+        baseline.streams,
+      )
+        .flatMap((site) => partsOf(site, (step) => String(isMeant(step))))
+        .filter((site) => isMeant(site.steps[0]!))
         .flatMap((site) => byHandler(site, steps, baseline))
         .flatMap((site) =>
           offsetsIn(site, steps, baseline).map((offset) => {

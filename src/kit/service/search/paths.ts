@@ -80,9 +80,14 @@ export function deliveryName({ label, attempt = 1 }: Step): string {
 }
 
 /** The words for the path that this step ends. Empty: a first delivery that went well. */
-export function pathSuffix({ kind, attempt = 1, door = 1 }: Step): string {
-  const port = door > 1 ? ` on its HTTP port ${door}` : '';
-  return `${port}${attempt > 1 ? ' in a redelivery' : ''}${ENDINGS[kind] ?? ''}`;
+export function pathSuffix(step: Step): string {
+  const { kind, attempt = 1 } = step;
+  return `${portSuffix(step)}${attempt > 1 ? ' in a redelivery' : ''}${ENDINGS[kind] ?? ''}`;
+}
+
+/** Empty: it is no request to a further HTTP port of its service. */
+export function portSuffix({ door = 1 }: Step): string {
+  return door > 1 ? ` on its HTTP port ${door}` : '';
 }
 
 /** The same for a delivery or a request, and for the step that finishes it. */

@@ -5,6 +5,7 @@ import { HTTP, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { placeIn, type Goal, type Point } from './goal.js';
 import { aimAt, furtherReplies, pathSuffix } from './paths.js';
+import { coveredKinds, mayHideAKind } from './silent-kinds.js';
 import { isAt, partsOf, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */
@@ -23,7 +24,9 @@ export function byHandler(
 ): Part[] {
   if (!isPublishing(site.steps)) {
     const further = furtherReplies(steps);
-    const keyOf = (step: TimedStep): string => further.get(step) ?? pathSuffix(step);
+    const covered = coveredKinds(steps, streams);
+    const keyOf = (step: TimedStep): string =>
+      further.get(step) ?? covered.get(step) ?? pathSuffix(step);
     return withAims(partsOf(site, keyOf), (step) => [step]);
   }
   const ends = endsAfter(steps);
@@ -140,6 +143,12 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
       // If handlers take turns, publishes come before each end.
       const mayOverlap =
         (maxOf(lengths) > 1 && (lengths.length < inputs.length || isShared)) ||
+        mayHideAKind(
+          own,
+          own.flatMap((step) => ends.get(step) ?? []),
+          steps,
+          streams,
+        ) ||
         own.some((step) => (ends.get(step)?.length ?? 0) > 1) ||
         ((isShared || endOutOfTurn(steps)) && new Set(own.map(handlerOf)).size > 1);
       return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap

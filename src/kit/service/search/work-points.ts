@@ -6,6 +6,7 @@ import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js'
 import type { FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
 import { absent, placeIn, type Absence, type Point, type PointFinder } from './goal.js';
+import { deliveryKey } from './paths.js';
 import { siteText, sitesIn, sourcesIn, type KnownStream, type Source } from './sites.js';
 
 /** Each costs a long outage. */
@@ -38,14 +39,20 @@ export function sourcesLeftOut(baseline: Baseline): string[] {
   return left.length === 0 ? [] : [`a partition during the work on ${listed(left.map(siteText))}`];
 }
 
-/** The point of a source meets only one of its kinds. */
+/** The point of a source meets only one of its kinds. If several are in hand, it is not known which. */
 function otherKinds({ steps }: KnownService, { streams }: Baseline): Source[] {
   const inputs = inputsIn(steps);
-  const struck = sourcesIn(inputs, streams).map(
-    ({ steps: own }) => own[placeIn(own.length, 0) - 1]!,
+  const endsMs = new Map(
+    steps.flatMap((step) => (step.handling ? [[deliveryKey(step), step.atMs]] : [])),
   );
+  const inHand = sourcesIn(inputs, streams).map(({ steps: own }) => {
+    const received = own.slice(0, placeIn(own.length, 0));
+    return received.filter(
+      (step) => (endsMs.get(deliveryKey(step)) ?? Infinity) >= received.at(-1)!.atMs,
+    );
+  });
   return sitesIn(inputs, streams)
-    .filter(({ steps: own }) => !struck.some((step) => own.includes(step)))
+    .filter(({ steps: own }) => !inHand.some((all) => all.every((step) => own.includes(step))))
     .map(({ where }) => where);
 }
 

@@ -188,6 +188,22 @@ it('a client reads a watch before its first delivery', () => {
   expect(observer.consuming).toEqual([{ stream: 'KV_b', consumer: 'W' }]);
 });
 
+it('a reply ends its handler, though another service listens to the same request', () => {
+  const traffic = new Traffic();
+  const [own] = ['ask.a', 'ask.>'].map((subject) => {
+    const connection = new Connection(new ClientObserver(traffic, subject), USER, () => 0);
+    connection.there.write(`SUB ${subject} 1\r\n`);
+    connection.back.write(frame('MSG ask.a 1 _INBOX.1', ''));
+    return connection;
+  });
+  own!.there.write(frame('PUB _INBOX.1', ''));
+  expect(traffic.steps.at(-1)).toMatchObject({
+    kind: 'reply',
+    subscription: 'ask.a',
+    handling: {},
+  });
+});
+
 it('two consumers that share an inbox count as two', () => {
   const observer = new ClientObserver(new Traffic(), 'worker');
   const { there } = new Connection(observer, USER, () => 0);
