@@ -258,14 +258,16 @@ function wantedOf(key: string, sent: Json, answer: Json): unknown {
   if ([...FIXED, 'consumer_limits', 'metadata'].includes(key)) return inner;
   // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.
   if (key === 'republish' && isObject(inner) && ['', '>'].includes(textOf(inner['dest'])))
-    return answer[key];
+    return { ...objectOf(answer[key]), headers_only: inner['headers_only'] };
   if (settingOf(inner) === undefined && !isImplied(sent, key)) {
     if (OPTIONAL.includes(key) || SWITCHES.includes(key)) return undefined;
     if (key in DEFAULTS) return DEFAULTS[key];
   }
   if (!isObject(inner)) return isBinding(sent, key) ? inner : answer[key];
   const binding = withoutKeys(inner, (each) => !isBinding(inner, each));
-  return { ...objectOf(answer[key]), ...binding };
+  const confirmed = objectOf(answer[key]);
+  // No feature is on by default.
+  return { ...withoutKeys(confirmed, (each) => confirmed[each] === true), ...binding };
 }
 
 /** Whether a server has to take a value as it was sent. Upstream: stream.go, checkStreamCfg. */

@@ -274,3 +274,21 @@ function* pushedFromSubject(
     }
   }
 }
+
+/**
+ * The lives that a delete marker can have got. A server takes whole seconds. Upstream: filestore.go, handleRemovalOrSdm.
+ *
+ * @param storedMs  null: it is not known when it was written
+ */
+export function markerLivesMs(periods: readonly LimitPeriod[], storedMs: number | null): number[] {
+  const writing = periods.filter(writesMarkers);
+  const current = writing.filter(
+    ({ fromMs, untilMs }) =>
+      storedMs !== null &&
+      fromMs - CLOCK_SLACK_MS <= storedMs &&
+      storedMs <= untilMs + CLOCK_SLACK_MS,
+  );
+  return (current.length > 0 ? current : writing).map(
+    ({ facts }) => 1_000 * Math.floor(numberOf(facts.config['subject_delete_marker_ttl']) / 1e9),
+  );
+}

@@ -1,8 +1,7 @@
 /** Compares the delete markers of the replicas, which no ledger has. */
 import { countsBy, minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { limitOf } from './config.js';
-import { removesMessages, writesMarkers } from './limits.js';
+import { markerLivesMs, removesMessages, writesMarkers } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
@@ -51,19 +50,19 @@ function stayRule(stream: Stream): (seq: number, copy: ReportedCopy) => boolean 
   const expires = periods.some(
     (each) => writesMarkers(each) || each.facts.config['allow_msg_ttl'] === true,
   );
-  const livesNs = [...periods, ...origins.flatMap((origin) => origin.periods(0))].map(({ facts }) =>
-    limitOf(facts.config, 'subject_delete_marker_ttl'),
-  );
-  const oldMs = expires ? Date.now() - minOf(livesNs) / 1e6 + LIFE_SLACK_MS : -Infinity;
+  const writers = [stream, ...origins].map((each) => each.periods(Infinity));
   const hasLimits = periods.some(removesMessages);
   const sent = countsBy(
     origins.flatMap(({ ledger }) => ledger.messages),
     subjectOf,
   );
   return (seq, { after }) => {
-    const { subject, storedMs } = markers.get(seq)!;
+    const { subject, storedMs, isFromSource = false } = markers.get(seq)!;
+    // A stream with sources gives it a new time.
+    const livesMs = writers.flatMap((own) => markerLivesMs(own, isFromSource ? null : storedMs));
+    const isAlive = !expires || Date.now() + LIFE_SLACK_MS < storedMs + minOf(livesMs);
     // A limit removes the oldest message of the stream, or makes room for a later one of the subject.
     const isSafe = after.messages > 0 && after.first <= seq && sent.get(subject) === 1;
-    return storedMs > oldMs && (!hasLimits || isSafe);
+    return isAlive && (!hasLimits || isSafe);
   };
 }

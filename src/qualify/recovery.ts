@@ -136,11 +136,7 @@ export class Recovery {
 
   /** Waits until the stream takes any message. To store one without an answer is no progress. */
   open(): Promise<Obstacle | null> {
-    const { last } = this.#options.monitor.furthest(this.#stream.name);
-    return this.#watch.until(
-      () => this.#mark(1),
-      () => this.#watch.stored(last),
-    );
+    return this.#watch.until(() => this.#mark(1));
   }
 
   /** Waits until it takes a sample of its load through each server. */

@@ -50,7 +50,10 @@ export class Replicas {
     const newest = getsAll ? stored.slice(-AWAITED_MAX) : [];
     const attempt = async (): Promise<Obstacle | null> =>
       this.#lag(await this.#lastInOrigin(newest));
-    return this.#watch.until(() => this.#watch.orUnavailable(attempt()));
+    return this.#watch.until(
+      () => this.#watch.orUnavailable(attempt()),
+      this.#watch.towards(newest.at(-1)?.seq),
+    );
   }
 
   /** The last of these messages that its origin still gives out. */
@@ -104,7 +107,7 @@ export class Replicas {
     };
     // A further message that only pushes on the one before it is no progress.
     const progressOf = (): number =>
-      arrivals.backlog + (arrivals.missing.length === 0 ? this.#watch.stored() : 0);
+      arrivals.backlog + (arrivals.missing.length === 0 ? this.#watch.stored(arrivals.end) : 0);
     return await this.#watch.until(() => this.#watch.orUnavailable(attempt()), progressOf);
   }
 
@@ -112,7 +115,10 @@ export class Replicas {
     const { publisher, subjectOf } = this.#stream;
     const marker = (): Published | undefined =>
       publisher.markers.findLast((message) => subjectOf(message) !== null);
-    return this.#watch.until(() => this.#watch.orUnavailable(this.#lag(marker())));
+    return this.#watch.until(
+      () => this.#watch.orUnavailable(this.#lag(marker())),
+      this.#watch.towards(marker()?.seq),
+    );
   }
 
   /** Waits until a short `max_age` has emptied it, with no new message that could start its timer. Its last sequence stays. */

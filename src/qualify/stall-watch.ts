@@ -57,10 +57,19 @@ export class StallWatch {
   }
 
   /** How far all its copies have come. @param upTo  later sequences do not count */
-  readonly stored = (upTo = Infinity): number =>
+  readonly stored = (upTo: number): number =>
     sumOf([...this.#options.monitor.copiesOf(this.#stream.name).values()], ({ last }) =>
       Math.min(last, upTo),
     );
+
+  /**
+   * The progress of its copies toward what one of them has now, or toward this later sequence. What
+   * the others store beyond that, such as delete markers, must not hide a copy that stands still.
+   */
+  towards(seq: number | null = null): () => number {
+    const { last } = this.#options.monitor.furthest(this.#stream.name);
+    return () => this.stored(Math.max(last, seq ?? 0));
+  }
 
   /**
    * Errors: interrupted.
@@ -69,7 +78,7 @@ export class StallWatch {
    */
   async until(
     attempt: () => Promise<Obstacle | null>,
-    progressOf: () => number = this.stored,
+    progressOf = this.towards(),
     timerMs?: number,
   ): Promise<Obstacle | null> {
     const { monitor, signal, onWait, stallAtMostMs: limits } = this.#options;

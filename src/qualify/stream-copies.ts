@@ -228,7 +228,9 @@ export class StreamCopies {
     // It may have stored further messages since its report, but none that no server has.
     if (told !== null && (told.last < before.last || told.last > monitor.furthest(name).last))
       return { ...copy, wrongLast: told.last };
-    const later = told?.last === before.last ? await this.#infoFrom(server) : null;
+    // Markers come at any time. They can hide a count that is too low, but no wrong first sequence.
+    const isComparable = told !== null && (told.last === before.last || this.#stream.hasMarkers);
+    const later = isComparable ? await this.#infoFrom(server) : null;
     return later === null
       ? copy
       : { ...copy, toClients: { before: told!, after: later, bytes: told!.bytes } };

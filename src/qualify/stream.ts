@@ -38,6 +38,7 @@ import {
 import {
   CLOCK_SLACK_MS,
   EXPIRY_GRACE_MS,
+  markerLivesMs,
   removesMessages,
   writesMarkers,
   type LimitPeriod,
@@ -217,9 +218,11 @@ export class TestedStream {
   /** The sequences of its own delete markers whose time is over. A copy may keep those of its origin. */
   get expiredMarkers(): number[] {
     if (!this.ownsMarkers) return [];
-    const dueMs = Date.now() - maxOf(this.#markerLivesMs) - EXPIRY_GRACE_MS;
+    const [periods, dueMs] = [this.periods(Infinity), Date.now() - EXPIRY_GRACE_MS];
     return [...this.markers].flatMap(([seq, { storedMs, isFromSource }]) =>
-      storedMs < dueMs && isFromSource !== true ? seq : [],
+      storedMs + maxOf(markerLivesMs(periods, storedMs)) < dueMs && isFromSource !== true
+        ? seq
+        : [],
     );
   }
 
@@ -231,15 +234,13 @@ export class TestedStream {
       void newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
     for (const each of this.ledger.messages) note(this.subjectOf(each), each.seq ?? Infinity);
     for (const [seq, { subject }] of this.markers) note(subject, seq);
-    const lifeMs = minOf(this.#markerLivesMs) - CLOCK_SLACK_MS;
+    const periods = this.periods(Infinity);
     const lasting = [...this.markers].filter(([seq, { subject }]) => newest.get(subject) === seq);
-    return new Map(lasting.map(([seq, { storedMs }]) => [seq, storedMs + lifeMs]));
-  }
-
-  /** A server takes whole seconds. Upstream: filestore.go, handleRemovalOrSdm. */
-  get #markerLivesMs(): number[] {
-    return this.revisions.configs.map(
-      (config) => 1_000 * Math.floor(numberOf(config['subject_delete_marker_ttl']) / 1e9),
+    return new Map(
+      lasting.map(([seq, { storedMs }]) => [
+        seq,
+        storedMs + minOf(markerLivesMs(periods, storedMs)) - CLOCK_SLACK_MS,
+      ]),
     );
   }
 

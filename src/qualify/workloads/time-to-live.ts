@@ -52,11 +52,11 @@ class TimeToLive implements Client {
   }
 
   overdueMs(message: Published): number {
-    const { configs, disturbances } = this.#context;
+    const { configsSince, disturbances } = this.#context;
     const seconds =
       message.sentMs < disturbances.overMs ? undefined : this.#shortLived.get(message);
     const markerMs = maxOf(
-      configs()
+      configsSince(message.sentMs)
         .filter((each) => each['max_msgs_per_subject'] !== 1)
         .map((each) => numberOf(each['subject_delete_marker_ttl']) / 1e6),
     );

@@ -597,7 +597,11 @@ it.each([
     ['n1', { config, last: 9, messages: 0 }],
     ['n2', { config, last: 4, messages: 0 }],
   ]);
-  const monitor = { lateMs: 0, copiesOf: () => copies } as unknown as ClusterMonitor;
+  const monitor = {
+    lateMs: 0,
+    furthest: () => ({ last: 0 }),
+    copiesOf: () => copies,
+  } as unknown as ClusterMonitor;
   const { signal } = new AbortController();
   const recovery = new Recovery(mirror, {
     admin,

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Ledger, type Published } from '../../../src/qualify/ledger.js';
+import { markerLivesMs } from '../../../src/qualify/limits.js';
 import { unevenMarkers } from '../../../src/qualify/markers.js';
 
 const ALL = { 4: 'a', 5: 'b', 6: 'a' };
@@ -45,3 +46,20 @@ it.each<[string, Record<number, string>, number, Json, string[]]>([
   const found = unevenMarkers(stream, [copyOf('n1', own, last), whole]);
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
+
+it.each([
+  [15_000, [60_000]],
+  [20_000, [60_000, 1_000]],
+  [25_000, [1_000]],
+  [null, [60_000, 1_000]],
+])(
+  'markers are off, then live for 60 s, then for 1 s: one from %s ms has %j',
+  (storedMs, livesMs) => {
+    const periods = [0, 60e9, 1e9].map((life, at) => ({
+      facts: factsOfConfig({ name: 'S', subject_delete_marker_ttl: life }),
+      fromMs: 10_000 * at,
+      untilMs: 10_000 * (at + 1),
+    }));
+    expect(markerLivesMs(periods, storedMs)).toEqual(livesMs);
+  },
+);

@@ -29,7 +29,8 @@ function contextOf({ config = {}, subject = KEY, takes = '', stays = true }): Co
     return { message, failure: isTaken ? null : 'no answer', isConflict: false };
   };
   return {
-    configs: () => [{ name: 'S', subjects: ['s.*'], ...config }],
+    configs: () => [{ name: 'S', subjects: ['s.*'], subject_delete_marker_ttl: 25e9 }, config],
+    configsSince: () => [config],
     admin: { lastMessage: () => marker, messageAt: () => Promise.resolve(stays ? marker : null) },
     disturbances: { areOn: false, overMs: 0 },
     identify: () => undefined,
