@@ -105,7 +105,9 @@ export class StreamWatch implements Watched {
       this.#note(received.seq, message);
       if (message) this.held.add(received.seq);
     };
-    const onMalformed = (): void => void this.order.malformed++;
+    const onMalformed = (): void => {
+      this.order.malformed++;
+    };
     return tailUntil(reader, { stream, from }, { onStart, onMessage, onMalformed }, signal);
   }
 

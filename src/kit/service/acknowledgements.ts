@@ -53,7 +53,10 @@ export async function auditConsumer(consumer: ListedConsumer, parts: TestParts):
   const line = (seqs: IntervalSet, text: string): string[] =>
     seqs.count === 0 ? [] : [`${sequencesText(seqs)}: ${text}`];
   const lines = explain(decision, () => [
-    ...line(missing.intersect(own.delivered), 'delivered, but given up without an acknowledgement'),
+    ...line(
+      missing.intersect(own.delivered),
+      'delivered, but given up without an acknowledgement, by a term or at max_deliver',
+    ),
     ...line(missing.without(own.delivered), 'stored, but never delivered'),
     ...line(unseen, 'removed before lockstep saw whether this consumer had to deliver them'),
     ...(conflict === null ? [] : [conflict]),

@@ -164,7 +164,10 @@ export class TestedConsumer implements Client, Changeable {
 
   /** @param delivery  null: one without a sequence, which cannot be acknowledged */
   take(delivery: Delivery | null): void {
-    if (delivery === null) return void this.#deliveries.foreign++;
+    if (delivery === null) {
+      this.#deliveries.foreign++;
+      return;
+    }
     const { identify } = this.#context;
     this.#passes.add(delivery, Date.now());
     const found = identify(foundInDelivery(delivery));

@@ -6,7 +6,7 @@ import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from './list.js';
 
 export interface WorkloadsPlan {
   readonly workloads: readonly WorkloadName[];
-  /** Those that it could have had too. */
+  /** Those that it could have had too, if need be without its copies. */
   readonly unused: readonly WorkloadName[];
 }
 
@@ -21,19 +21,19 @@ export function planWorkloads(
   configs: readonly StreamConfig[],
   isCopied: boolean,
 ): WorkloadsPlan {
-  const whyNot = (name: WorkloadName): string | null => {
+  const whyNot = (name: WorkloadName, hasCopies = isCopied): string | null => {
     if (originsOf(configs[0]!).length > 0) return 'it copies another stream';
-    const reasons = configs.map((config) => WORKLOADS[name].unfit(config, isCopied));
+    const reasons = configs.map((config) => WORKLOADS[name].unfit(config, hasCopies));
     const later = reasons.find((reason) => reason !== null);
     return reasons[0] ?? (later === undefined ? null : `after an update ${later}`);
   };
   const fitting = WORKLOAD_NAMES.filter((name) => whyNot(name) === null);
-  if (named === 'all') return { workloads: fitting, unused: [] };
-  const unfit = named.find((name) => !fitting.includes(name));
+  const wanted = named === 'all' ? fitting : named;
+  const unfit = wanted.find((name) => !fitting.includes(name));
   if (unfit !== undefined)
     throw ruleError(where, `${unfit} does not fit this stream: ${whyNot(unfit)!}`);
   return {
-    workloads: fitting.filter((name) => named.includes(name)),
-    unused: fitting.filter((name) => !named.includes(name)),
+    workloads: fitting.filter((name) => wanted.includes(name)),
+    unused: WORKLOAD_NAMES.filter((name) => !wanted.includes(name) && whyNot(name, false) === null),
   };
 }

@@ -153,6 +153,12 @@ describe('not tested', () => {
     expect(own.notTestedByStream['A']).not.toContain('freeze');
   });
 
+  it('name a workload that only a mirror keeps from its origin', () => {
+    const origin = { ...B, workloads: 'all' };
+    expect(untested([origin, M], []).get('B')).toContain('message ids');
+    expect(untested([origin], []).get('B')).not.toContain('message ids');
+  });
+
   it('name the step-downs of one replica once', () => {
     const texts = untestedTexts(untested([A, B], [[{ stepDown: 'leader' }, 'A']]));
     expect(texts.filter((text) => /step.*B/i.test(text))).toEqual([

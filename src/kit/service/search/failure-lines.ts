@@ -1,7 +1,7 @@
 /** The text of a search that a trial has ended. */
 import { stripVTControlCharacters } from 'node:util';
 import { getOrInsert } from '../../../base/collections.js';
-import { toErrorData } from '../../../base/errors.js';
+import { LockstepError, toErrorData } from '../../../base/errors.js';
 import { counted, printable } from '../../../base/text.js';
 import { IntervalSet } from '../../../core/stream/intervals.js';
 import type { Step } from '../proxy/traffic.js';
@@ -12,6 +12,8 @@ import type { SearchFailure, Trial } from './report.js';
 import type { TrialRun } from './trial.js';
 
 const ERROR_LINES_MAX = 12;
+const UNSETTLED =
+  'the test had not called nats.settled(): make sure that it waits for its service before a check';
 
 /**
  * @param wasBesideOthers  other trials ran at the same time, though not during the repeats
@@ -27,9 +29,11 @@ export function failureLines(
   const message = nats.parts.traffic.redactor.redact(
     stripVTControlCharacters(toErrorData(error).message),
   );
+  const mayBeEarly = nats.parts.traffic.quietMs === null && !(error instanceof LockstepError);
   return [
     headOf(run.trial, failure),
     ...message.split('\n', ERROR_LINES_MAX).map((line) => `  | ${line}`),
+    ...(mayBeEarly ? [UNSETTLED] : []),
     ...timeline.summary(),
     ...(nats.armed === null ? [] : circumstanceLines(nats.armed.circumstances)),
     ...(pin === null ? [] : [`pin it: ${pin}`]),

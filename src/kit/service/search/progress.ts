@@ -49,7 +49,7 @@ export class Progress {
   ended({ trial, failure }: TrialRun, role: string): void {
     const { point, outcome, observed, elapsedMs } = trial;
     const head = `${role}: ${this.#nameOf(point)}`;
-    const result = `${outcome} in ${duration(elapsedMs)}`;
+    const result = `${outcome === 'undecided' ? 'was undecided' : outcome} in ${duration(elapsedMs)}`;
     if (outcome !== 'undecided') return this.#say(`${head} ${result}`);
     if (failure === null) return this.#say(`${head} tested nothing: ${observed!}`);
     const [reason] = failure.timeline.redact(toErrorData(failure.error).message).split('\n', 1);

@@ -70,3 +70,13 @@ it('names what it had in hand, and acknowledged without another delivery', () =>
     failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
   ).toContain('then it acknowledged seq 1 of S without another delivery');
 });
+
+it.each([
+  [null, true],
+  [300, false],
+])('with a settled() of %s ms, a failed check gets a hint: %s', (quietMs, hasHint) => {
+  const parts = { traffic: Object.assign(new Traffic(), { quietMs }) };
+  const run = { trial: {}, failure: { ...failure, nats: { ...nats, parts } } } as never;
+  const lines = failureLines(run, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false);
+  expect(lines.join().includes('nats.settled()')).toBe(hasHint);
+});
