@@ -11,6 +11,7 @@ import {
 import { Coverage } from '../../../src/kit/service/search/coverage.js';
 import type { FaultPoint, ServiceFault } from '../../../src/kit/service/search/fault-point.js';
 import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';
+import { withOccurrences } from '../../../src/kit/service/search/paths.js';
 import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
 import type { Trial } from '../../../src/kit/service/search/report.js';
@@ -791,6 +792,48 @@ it('a kind that only the ack of another covers gets a point there', () => {
     at % 2 === 0 ? { ...each, end: null } : each,
   );
   expect(pointsOf(baselineOf(messages), 'loseAck').map(({ nth }) => nth)).toContain(4);
+});
+
+it('such a kind gets signals up to that ack, and leaves each publish in doubt', () => {
+  const messages: Handled[] = [
+    { subject: 'in.paid', receivedMs: 0, ackedMs: 0, end: null },
+    { subject: 'in.created', receivedMs: 1, ackedMs: 1_000 },
+  ];
+  const points = pointsOf(baselineOf(messages), 'sigterm');
+  expect(points).toContainEqual(expect.objectContaining({ subject: 'in.paid', delay: '750ms' }));
+  const publish = { service: 'shop', kind: 'publish', label: 'a', subject: 'out' } as const;
+  const steps = stepsOf(messages).toSpliced(2, 0, { ...publish, atMs: 5, isLost: false });
+  expect(mixedPublishes(baselineOf(messages, { steps }))).toHaveLength(1);
+});
+
+it('an ack that follows a term does not stand for one that ends a handler', () => {
+  const messages = work([20, 20], 'serial', () => 0).map((each, at): Handled =>
+    at === 0 ? each : { ...each, end: 'term' },
+  );
+  const steps = stepsOf(messages).flatMap((step): TimedStep[] => {
+    const { handling: _, ...rest } = step;
+    return step.kind === 'term' ? [step, { ...rest, kind: 'ack' }] : [step];
+  });
+  expect(pointsOf(baselineOf(messages, { steps }), 'loseAck').map(({ nth }) => nth)).toContain(1);
+});
+
+it('equal requests each have the time of their own handler', () => {
+  const frames = [900, 100, 100].flatMap((workMs, at): TimedStep[] => {
+    const step = {
+      service: 'shop',
+      subject: 'ask',
+      subscription: 'ask',
+      label: 'a',
+      isLost: false,
+    };
+    const receivedMs = 1_000 * at;
+    return [
+      { ...step, kind: 'request', atMs: receivedMs },
+      { ...step, kind: 'reply', atMs: receivedMs + workMs, handling: { receivedMs, workMs } },
+    ];
+  });
+  const points = pointsOf(baselineOf([], { steps: withOccurrences(frames) }), 'disconnect');
+  expect(points.map(({ nth }) => nth)).toEqual([2, 2]);
 });
 
 it('a partition that meets two kinds in hand stands for neither', () => {

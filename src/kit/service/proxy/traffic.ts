@@ -49,6 +49,8 @@ export interface Step {
   readonly attempt?: number;
   /** Of a request: a digest of its headers, which may be all that tells it from another. */
   readonly headersDigest?: string;
+  /** Of a request and its reply in the trial without a fault: which of the equal requests it is, from 1. */
+  readonly occurrence?: number;
   /** Of an HTTP request: which of the service's ports it came to, from 1. */
   readonly door?: number;
   /** Of a delivery: lockstep has asked for it before the end of the ack wait. */

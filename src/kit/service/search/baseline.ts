@@ -10,6 +10,7 @@ import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
+import { withOccurrences } from './paths.js';
 import { silentSourcesOf } from './silent-sources.js';
 import type { KnownStream, Source } from './sites.js';
 import { getsIds } from './time-limits.js';
@@ -99,7 +100,7 @@ export async function observeBaseline({
       .flatMap(({ subscriptions }) => [...subscriptions.values()]);
     return {
       name,
-      steps: traffic.steps.filter(({ service }) => names.includes(service)),
+      steps: withOccurrences(traffic.steps.filter(({ service }) => names.includes(service))),
       exchanges: traffic.exchanges.all.filter(
         ({ service, atMs }) =>
           names.includes(service) && atMs >= (traffic.readyMs.get(service) ?? Infinity),

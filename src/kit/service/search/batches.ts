@@ -87,7 +87,7 @@ function silenceBefore(end: TimedStep, steps: readonly TimedStep[]): number {
 }
 
 /** One ack may cover several messages. */
-function endOf(step: TimedStep, steps: readonly TimedStep[]): TimedStep | undefined {
+export function endOf(step: TimedStep, steps: readonly TimedStep[]): TimedStep | undefined {
   const ends = steps.filter(
     (each) =>
       each.handling !== undefined && each.atMs >= step.atMs && sourceKey(each) === sourceKey(step),

@@ -4,7 +4,7 @@ import type { Prng } from '../../../base/prng.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { HTTP, inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { KnownService } from './baseline.js';
-import { unevenBatches, type Batch } from './batches.js';
+import { endOf, unevenBatches, type Batch } from './batches.js';
 import {
   absent,
   HIDDEN,
@@ -140,8 +140,15 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
   const where = { service: service.name, ...site.where };
   // Nothing shows how long the later ones have waited in a queue.
   if (isUnanswered) return guessedGoals({ ...where, nth: site.places[0]! }, delays(GUESS_MAX_MS));
-  if (own.length === 0)
-    return guessedGoals({ ...where, nth: nthIn(site, 0) }, delays(guessedMsOf(service)));
+  if (own.length === 0) {
+    const step = site.steps[placeIn(site.steps.length, 0) - 1]!;
+    // The ack of another kind may cover it.
+    const coveredMs = (endOf(step, service.steps)?.atMs ?? 0) - step.atMs;
+    return guessedGoals(
+      { ...where, nth: nthIn(site, 0) },
+      delays(Math.max(coveredMs, guessedMsOf(service))),
+    );
+  }
   const timesMs = own.map(({ handling }) => handling!.workMs ?? 0);
   const [workMs, lengthMs] = [medianOf(timesMs), maxOf(timesMs)];
   const heldMs = medianOf(own.map(heldMsOf));
@@ -174,7 +181,8 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
       })),
       handler: { of, lengthMs: Math.max(handlerMs, lengthMs), isQuick: false },
     }));
-  const nth = site.places[site.steps.findIndex(({ label }) => label === quickest.label)]!;
+  const nth =
+    site.places[site.steps.findIndex((step) => deliveryKey(step) === deliveryKey(quickest))]!;
   const overlapping = mayOverlap ? goalsAt({ ...where, nth }, heldMsOf(quickest)) : [];
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
   const point = { ...where, at: 'work', nth: workNth(0) } as const;

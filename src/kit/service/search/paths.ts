@@ -92,5 +92,21 @@ export function portSuffix({ door = 1 }: Step): string {
 
 /** The same for a delivery or a request, and for the step that finishes it. */
 export function deliveryKey(step: Step): string {
-  return `${sourceKey(step)} ${deliveryName(step)}`;
+  return `${sourceKey(step)} ${deliveryName(step)} ${step.occurrence ?? 1}`;
+}
+
+/** Tells requests with the same subject and body apart. A reply belongs to the latest one of its instance. */
+export function withOccurrences(steps: readonly TimedStep[]): TimedStep[] {
+  const counts = new Map<string, number>();
+  const latest = new Map<string, number>();
+  return steps.map((step) => {
+    if (!['request', 'reply', 'error'].includes(step.kind)) return step;
+    const key = messageKey(step);
+    const own = `${step.service} ${key}`;
+    if (step.kind === 'request') {
+      counts.set(key, (counts.get(key) ?? 0) + 1);
+      latest.set(own, counts.get(key)!);
+    }
+    return { ...step, occurrence: latest.get(own) ?? 1 };
+  });
 }

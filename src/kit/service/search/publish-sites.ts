@@ -26,7 +26,7 @@ export function byHandler(
     const further = furtherReplies(steps);
     const covered = coveredKinds(steps, streams);
     const keyOf = (step: TimedStep): string =>
-      further.get(step) ?? covered.get(step) ?? pathSuffix(step);
+      further.get(step) ?? covered.get(step) ?? (isNeedless(step) ? 'needless' : pathSuffix(step));
     return withAims(partsOf(site, keyOf), (step) => [step]);
   }
   const ends = endsAfter(steps);
@@ -240,6 +240,11 @@ function endsAfter(steps: readonly TimedStep[]): Map<TimedStep, TimedStep[]> {
       );
   }
   return ends;
+}
+
+/** As the ack with which a framework follows a term. */
+function isNeedless({ kind, handling }: TimedStep): boolean {
+  return kind !== 'reply' && handling === undefined;
 }
 
 function isPublishing([first]: readonly TimedStep[]): boolean {

@@ -25,7 +25,7 @@ export function coveredKinds(
 
 /**
  * Whether one of these publishes came while a kind was in hand for which none of them counts. Its
- * handler may have run beside that of the message which ended next.
+ * handler may have run beside that of the message which ended next, or it has no visible end.
  *
  * @param credited  the ends of the messages for which they count
  */
@@ -35,6 +35,7 @@ export function mayHideAKind(
   steps: readonly TimedStep[],
   streams: readonly KnownStream[],
 ): boolean {
+  if (coveredKinds(steps, streams).size > 0) return true;
   const kinds = sitesIn(inputsIn(steps), streams);
   const known = new Set(credited.map((end) => siteOf(end, kinds, streams)));
   const own = new Set(publishes);
