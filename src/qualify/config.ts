@@ -257,7 +257,8 @@ function wantedOf(key: string, sent: Json, answer: Json): unknown {
   if (key === 'subjects' && originsOf(sent).length === 0) return patternsOf(sent as StreamConfig);
   if ([...FIXED, 'consumer_limits', 'metadata'].includes(key)) return inner;
   // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.
-  if (key === 'republish' && isObject(inner) && ['', '>'].includes(textOf(inner['dest'])))
+  const replaced = isObject(sent['subject_transform']) ? ['', '>'] : [''];
+  if (key === 'republish' && isObject(inner) && replaced.includes(textOf(inner['dest'])))
     return { ...objectOf(answer[key]), headers_only: inner['headers_only'] };
   if (settingOf(inner) === undefined && !isImplied(sent, key)) {
     if (OPTIONAL.includes(key) || SWITCHES.includes(key)) return undefined;
@@ -295,7 +296,10 @@ export function keptValues(before: { config: Json; answer: Json }, sent: Json): 
     .filter((key) => key !== 'duplicate_window' || originsOf(sent).length === 0)
     // An update fills in an empty destination. Upstream: stream.go, updateWithAdvisory.
     .filter((key) => key !== 'republish' || textOf(objectOf(sent[key])['dest']) !== '');
-  return Object.fromEntries(keys.map((key) => [key, before.answer[key]]));
+  const needed = Object.entries(NEEDED_BY)
+    .flatMap(([feature, values]) => (isSet(sent[feature]) ? Object.entries(values) : []))
+    .flatMap(([key, value]) => (isSame(key) && before.answer[key] === value ? key : []));
+  return Object.fromEntries([...keys, ...needed].map((key) => [key, before.answer[key]]));
 }
 
 /** Whether two values of a key differ in more than defaults and the servers' own metadata. */

@@ -31,6 +31,8 @@ export interface Duty extends Omit<Obstacle, 'amount'> {
 export interface Due extends Attempt {
   /** Of a message that waits: whether it is known to stay due, also without a further attempt. */
   readonly staysDue?: boolean;
+  /** Of such a message. */
+  readonly seq?: number | null;
 }
 
 /** The earliest time at which a sequence can be gone. */
@@ -227,7 +229,12 @@ function owed(
   dueMs = ({ sentMs }: Published): number => sentMs,
 ): Due[] {
   return [
-    ...messages.map((each) => ({ atMs: dueMs(each), hasFailed: true, staysDue: staysDue(each) })),
+    ...messages.map((each) => ({
+      atMs: dueMs(each),
+      hasFailed: true,
+      staysDue: staysDue(each),
+      seq: each.seq,
+    })),
     ...progressMs.map((atMs) => ({ atMs, hasFailed: false })),
   ];
 }
@@ -243,7 +250,7 @@ function owedAgain(
   return attempts.flatMap(({ seq, atMs, hasFailed }) => {
     const staysDue = (cameMs.get(seq) ?? 0) > atMs;
     const counts = !hasFailed || staysDue || removedMs(seq) > atMs + DELIVERED_WITHIN_MS;
-    return counts ? { atMs, hasFailed, staysDue } : [];
+    return counts ? { atMs, hasFailed, staysDue, seq } : [];
   });
 }
 

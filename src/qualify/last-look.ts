@@ -196,7 +196,8 @@ export function beyondLedger(
   const newest = ledger.messages.findLast(({ seq }) => seq === acknowledged);
   if (hasMarkers || hasSources(config) || newest === undefined) return [];
   const { length: open } = ledger.messages.filter(
-    ({ seq, sentMs }) => seq === null && passedUntilMs(sentMs) >= newest.sentMs,
+    ({ seq, sentMs, isRejected }) =>
+      seq === null && isRejected !== true && passedUntilMs(sentMs) >= newest.sentMs,
   );
   return servers.flatMap((server): Obstacle[] => {
     const { last = 0 } = watch.sightings.get(server)?.at(-1) ?? {};

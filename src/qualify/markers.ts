@@ -50,7 +50,10 @@ function stayRule(stream: Stream): (seq: number, copy: ReportedCopy) => boolean 
   const expires = periods.some(
     (each) => writesMarkers(each) || each.facts.config['allow_msg_ttl'] === true,
   );
-  const writers = [stream, ...origins].map((each) => each.periods(Infinity));
+  const inputs = origins.map((origin) => ({
+    origin,
+    subjects: new Set(origin.ledger.messages.map(subjectOf)),
+  }));
   const hasLimits = periods.some(removesMessages);
   const sent = countsBy(
     origins.flatMap(({ ledger }) => ledger.messages),
@@ -58,8 +61,14 @@ function stayRule(stream: Stream): (seq: number, copy: ReportedCopy) => boolean 
   );
   return (seq, { after }) => {
     const { subject, storedMs, isFromSource = false } = markers.get(seq)!;
+    const writers = [
+      stream,
+      ...inputs.flatMap(({ origin, subjects }) => (subjects.has(subject) ? origin : [])),
+    ];
     // A stream with sources gives it a new time.
-    const livesMs = writers.flatMap((own) => markerLivesMs(own, isFromSource ? null : storedMs));
+    const livesMs = writers.flatMap((each) =>
+      markerLivesMs(each.periods(Infinity), isFromSource ? null : storedMs),
+    );
     const isAlive = !expires || Date.now() + LIFE_SLACK_MS < storedMs + minOf(livesMs);
     // A limit removes the oldest message of the stream, or makes room for a later one of the subject.
     const isSafe = after.messages > 0 && after.first <= seq && sent.get(subject) === 1;

@@ -1,12 +1,11 @@
 /** Judges the work of a stream between two upgrades, while its servers have different versions. */
 import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { duration } from '../base/text.js';
-import { isQueue, refusingLimits } from './config.js';
+import { refusingLimits } from './config.js';
 import type { Span } from './disturbances.js';
-import { DELIVERED_WITHIN_MS, dutiesOf, type Due, type Duty } from './duties.js';
+import { DELIVERED_WITHIN_MS, dutiesOf, type Due, type Duty, type RemovedMs } from './duties.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_KINDS, MIXED_WORK } from './untested.js';
-import { hasLimits } from './workloads/rules.js';
 
 /** Long enough for each card of a workload's deck. */
 export const TOGETHER_MS = 15_000;
@@ -90,13 +89,19 @@ function lapsesOf(part: Part, { fromMs, untilMs }: Span, stream: TestedStream): 
   );
   if (symptom === 'unavailable')
     return failed.filter(({ failure = '' }) => !(competes && failure.includes(CONFLICT)));
-  const isOwed = symptom === 'undelivered' && keepsMessages(stream);
-  return isOwed ? failed.filter(({ staysDue }) => staysDue === false) : [];
+  if (symptom !== 'undelivered') return [];
+  const removedMs = removalsIn(stream);
+  return failed.filter(
+    ({ staysDue, seq, atMs }) => staysDue === false && removedMs(seq!) > atMs + DELIVERED_WITHIN_MS,
+  );
 }
 
-/** Whether a message stays until its consumers have it. */
-function keepsMessages({ mayLackMessages, config, revisions }: TestedStream): boolean {
-  return !mayLackMessages || (isQueue(config) && !hasLimits(revisions.configs));
+/** Before a reading, only the removals by its own clients are known for each message. */
+function removalsIn(stream: TestedStream): RemovedMs {
+  if (!stream.mayLackMessages) return () => Infinity;
+  if (stream.origin !== null || stream.mayHaveReachedLimits) return () => 0;
+  const messages = new Map(stream.ledger.messages.map((each) => [each.seq, each]));
+  return (seq) => (messages.has(seq) ? stream.releasedMs(seq, messages.get(seq)!) : 0);
 }
 
 /** The lapses of a request that still go on. A stream that is full at times has a right to them. */
@@ -111,8 +116,7 @@ function recurringIn(part: Part, span: Span, stream: TestedStream): Due[] {
 }
 
 function partsIn(stream: TestedStream, { fromMs, untilMs }: Span): Part[] {
-  const removedMs = keepsMessages(stream) ? Infinity : 0;
-  const duties = dutiesOf(stream, () => removedMs);
+  const duties = dutiesOf(stream, removalsIn(stream));
   const { load, copying, workloads, updates } = duties;
   return [...load, ...copying, ...workloads, ...duties.consumers(null), ...updates]
     .flatMap(byKind)

@@ -114,6 +114,8 @@ export interface StreamsPlan {
   readonly isGenerated: boolean;
   readonly seed: number;
   readonly servers: number;
+  /** The names of the origins that the scenario did not list. */
+  readonly addedOrigins: readonly string[];
   /** Origins come before the streams that copy them. */
   readonly streams: readonly StreamPlan[];
   readonly faults: readonly StreamFaultPlan[];
@@ -193,6 +195,7 @@ function planOf(
     seed,
     servers,
     streams: streams.toSorted((one, other) => Number(!one.load) - Number(!other.load)),
+    addedOrigins: texts.slice(listed.length).map(({ config }) => config.name),
     faults: faultPlans,
     durationMs: parsePositiveDuration('duration', duration),
     stallAtMostMs: {

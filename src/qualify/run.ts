@@ -25,6 +25,8 @@ export interface StreamsSummary extends ServerSummary, NotTested {
   readonly endedOn: Readonly<Record<string, string>>;
   readonly faults: readonly FaultOutcome[];
   readonly streams: readonly StreamResult[];
+  /** The names of the origins that the scenario did not list. */
+  readonly addedOrigins: readonly string[];
   /** By stream: the full storage blocks before the faults, in the files of the copy with the fewest. */
   readonly blocks: Readonly<Record<string, number>>;
   /** By server: the error of `/healthz` at the end. It explains, and decides nothing. */
@@ -77,6 +79,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     endedOn,
     faults,
     streams,
+    addedOrigins: plan.addedOrigins,
     blocks,
     ...notTestedOf(untested),
     unhealthy,

@@ -282,11 +282,12 @@ export class TestedStream {
   }
 
   get #mayHaveRemoved(): boolean {
-    return (
-      this.#hasRemovingClient ||
-      this.mayHaveAged ||
-      mayHaveOverflowed(this.periods(0), this.#sent, this.subjectOf)
-    );
+    return this.#hasRemovingClient || this.mayHaveReachedLimits;
+  }
+
+  /** Whether one of its own limits can have removed a message so far. */
+  get mayHaveReachedLimits(): boolean {
+    return this.mayHaveAged || mayHaveOverflowed(this.periods(0), this.#sent, this.subjectOf);
   }
 
   get mayHaveAged(): boolean {

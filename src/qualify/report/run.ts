@@ -58,6 +58,10 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
     ...section('faults', few(inOrder.map(faultText))),
     ...section('problems', few(reasons.filter((each) => each !== reason).map(({ text }) => text))),
     ...section('streams', streams.length === 0 ? [] : [passed, ...few(problems)]),
+    ...section(
+      'added',
+      few(summary.addedOrigins.map((name) => `${name}, an origin that the scenario does not list`)),
+    ),
     ...section('known', few([...new Set(known)])),
     ...section('messages', streams.length === 0 ? [] : messageLines(streams)),
     ...section('consumers', few(streams.flatMap(consumerLines))),

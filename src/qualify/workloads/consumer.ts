@@ -173,7 +173,10 @@ export class TestedConsumer implements Client, Changeable {
     const found = identify(foundInDelivery(delivery));
     const message = selects(this.#plan, delivery.subject) ? found : null;
     if (message === null) this.#deliveries.foreign++;
-    if (message === null || message === undefined) return void delivery.ack();
+    if (message === null || message === undefined)
+      return void delivery.ack().then((isConfirmed) => {
+        if (isConfirmed && message === undefined) this.#deliveries.markers++;
+      });
     const isFirst = this.#deliveries.add(message, delivery, Date.now());
     const mistake = this.#mistakeWith(message, isFirst);
     const note = (cause: Cause, hasFailed: boolean): void =>
@@ -316,7 +319,7 @@ export class TestedConsumer implements Client, Changeable {
 
   async #open(held: Seen['held'], info: Json): Promise<Obstacle | null> {
     const { mark, disturbances, ledger } = this.#context;
-    const owed = await this.#owed(held, info);
+    const owed = await this.#owed(this.#withLater(held), info);
     if (owed !== null) return owed;
     if (this.#deliveries.newest.sentMs < disturbances.overMs) {
       // A limit has removed all that it owed, so it gets new messages.
@@ -328,6 +331,17 @@ export class TestedConsumer implements Client, Changeable {
       return { symptom: 'undelivered', amount: amount || 1, parts: ['deliveries'], text };
     }
     return this.#unfinished(info);
+  }
+
+  /** Adds what it has delivered beyond a reading. Its worker may want those messages again too. */
+  #withLater(held: Seen['held']): Seen['held'] {
+    const { overMs } = this.#context.disturbances;
+    const last = maxOf(held.keys());
+    const later = [...this.#deliveries.seqs]
+      .filter(([{ sentMs }, seq]) => seq > last && sentMs >= overMs)
+      .map(([message, seq]) => [seq, message] as const)
+      .sort(([one], [other]) => one - other);
+    return new Map([...held, ...later]);
   }
 
   async #unconfirmed(): Promise<Obstacle | null> {

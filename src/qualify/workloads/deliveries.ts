@@ -72,6 +72,8 @@ export class Deliveries {
   foreign = 0;
   /** Different messages whose acknowledgement was confirmed. */
   confirmed = 0;
+  /** The deliveries of delete markers whose acknowledgement was confirmed. */
+  markers = 0;
   /** The delivered message that was sent last. */
   newest = { sentMs: 0, deliverySeq: 0 };
   /** When each message came first. */
@@ -191,7 +193,8 @@ export class Deliveries {
    * @param mayDrop  unconfirmed messages and deliveries that never arrived may stay open
    */
   unknownTo({ lastSeq, lastDeliverySeq, unacknowledged }: ReplicaState, mayDrop: boolean): number {
-    const open = this.messages - this.confirmed + Math.max(0, lastDeliverySeq - this.total);
+    const lost = Math.max(0, lastDeliverySeq - this.total - this.markers);
+    const open = this.messages - this.confirmed + lost;
     const later = [...this.#fates.values()].filter(
       ({ confirmations, seqs }) => confirmations.length > 0 && minOf(seqs) > lastSeq,
     );

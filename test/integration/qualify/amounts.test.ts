@@ -99,13 +99,14 @@ it.each([100, 1_000])(
     vi.spyOn(stream.publisher, 'mark').mockResolvedValue(true);
     let acks = 0;
     const ack = (): Promise<boolean> => Promise.resolve(++acks % (1_000 / amount) !== 0);
-    // The worker wants the first two again.
+    // The worker wants the first two again, and does not get them.
     for (let seq = 1; seq <= 202; seq++) {
       const data = stream.ledger.payloadOf(stream.ledger.add('S', 16, Date.now()));
       const rest = { headers: undefined, timestamp: 0n, pulledMs: 0, ack, nak: vi.fn() };
       stream.consumers[0]!.take({ subject: 'S', data, seq, deliverySeq: seq, ...rest });
     }
     expect(await stream.consumers[0]!.audit(NOTHING)).toMatchObject([
+      { symptom: 'undelivered', amount: 2 },
       { symptom: 'unavailable', amount },
     ]);
   },

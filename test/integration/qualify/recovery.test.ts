@@ -7,6 +7,7 @@ import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
 import { Arrivals } from '../../../src/qualify/arrivals.js';
 import { changedKeys } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
+import { beyondLedger } from '../../../src/qualify/last-look.js';
 import { MARKER_HEADER, type Published } from '../../../src/qualify/ledger.js';
 import { Leftovers, type ReadCopy } from '../../../src/qualify/leftovers.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
@@ -984,7 +985,11 @@ it.each<[Json, Json, string[]]>([
     { consumer_limits: { max_ack_pending: 9 } },
     ['consumer_limits'],
   ],
-  [{ republish: { src: '>', dest: '>' } }, { republish: { src: 'b.>', dest: 'b.>' } }, []],
+  [
+    { republish: { src: '>', dest: '>' }, subject_transform: { src: 'a.>', dest: 'b.>' } },
+    { republish: { src: 'b.>', dest: 'b.>' }, subject_transform: { src: 'a.>', dest: 'b.>' } },
+    [],
+  ],
   [{ republish: { dest: 'out.>' } }, { republish: { src: '>', dest: 'out.>' } }, []],
 ])('%j is confirmed and kept as %j', (sent, answer, keys) => {
   expect(changedKeys(answer, sent, answer)).toEqual(keys);
@@ -1144,3 +1149,28 @@ it('a delivery without a sequence is changed', async () => {
   stream.consumers[0]!.take(null);
   expect(await recovery.proofs(NOTHING)).toMatchObject([{ symptom: 'changed', amount: 1 }]);
 }, 60_000);
+
+it('a consumer owes a message that came after the reading, and that its worker wants again', async () => {
+  const { stream } = await afterFaults({});
+  const data = stream.ledger.payloadOf(stream.ledger.add('S', 16, Date.now()));
+  const rest = { headers: undefined, timestamp: 0n, pulledMs: 0, ack: vi.fn(), nak: vi.fn() };
+  stream.consumers[0]!.take({ subject: 'S', data, seq: 1, deliverySeq: 1, ...rest });
+  const [found] = await stream.consumers[0]!.audit(NOTHING);
+  expect(found).toMatchObject({ symptom: 'undelivered', amount: 1 });
+});
+
+it.each([
+  [false, []],
+  [true, ['misreported']],
+])(
+  'a last sequence is one too high, beside a message that was refused: %s',
+  async (isRejected, symptoms) => {
+    const { stream } = await afterFaults({});
+    stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
+    stream.ledger.add('S', 16, 0).isRejected = isRejected;
+    stream.watch.sightings.set('n1', [{ first: 1, last: 2, messages: 1, bytes: 0, atMs: 1 }]);
+    expect(beyondLedger(stream, ['n1'], SHARED.disturbances).map(({ symptom }) => symptom)).toEqual(
+      symptoms,
+    );
+  },
+);

@@ -41,7 +41,10 @@ it.each<[string, Record<number, string>, number, Json, string[]]>([
     markers: new Map([...whole.markers].map(([seq, subject]) => [seq, { subject, storedMs }])),
     periods: periodsOf(config),
     subjectOf: ({ subject }: Published) => subject,
-    origins: [{ ledger, periods: periodsOf({ subject_delete_marker_ttl: 3_600e9 }) }],
+    origins: [
+      { ledger, periods: periodsOf({ subject_delete_marker_ttl: 3_600e9 }) },
+      { ledger: new Ledger(1), periods: periodsOf({ subject_delete_marker_ttl: 1e9 }) },
+    ],
   };
   const found = unevenMarkers(stream, [copyOf('n1', own, last), whole]);
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);

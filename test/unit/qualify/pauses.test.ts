@@ -272,7 +272,14 @@ it('a consumer that delivers only some messages is named, and so is a copy that 
   const delivered = stream.consumers[0]!.deliveredSeqs as Map<Published, number>;
   delivered.delete(stream.ledger.messages[20]!);
   expect(noted(stream, 0, 40_000)).toEqual([[], MIXED_WORK]);
-  expect(noted(Object.assign(stream, { mayLackMessages: true }), 0, 40_000)).toEqual([[]]);
+  const removing = (removed: number): TestedStream =>
+    Object.assign(stream, {
+      mayLackMessages: true,
+      releasedMs: (seq: number) => (seq === removed ? 0 : Infinity),
+    });
+  expect(noted(removing(21), 0, 40_000)).toEqual([[]]);
+  expect(noted(removing(22), 0, 40_000)).toEqual([[], MIXED_WORK]);
+  expect(noted(Object.assign(stream, { mayHaveReachedLimits: true }), 0, 40_000)).toEqual([[]]);
   for (const [share, result] of [
     [1, [[]]],
     [0.25, [[], MIXED_WORK]],

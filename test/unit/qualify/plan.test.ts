@@ -122,7 +122,10 @@ describe('a scenario with streams', () => {
 
   it('takes the output of nats stream info, and adds an origin that it does not list', () => {
     const info = 'test/fixtures/nats/M_ORDERS.info.json';
-    const { streams } = planOf({ streams: [{ info, config: { max_msgs: 7, discard: null } }] });
+    const { streams, addedOrigins } = planOf({
+      streams: [{ info, config: { max_msgs: 7, discard: null } }],
+    });
+    expect(addedOrigins).toEqual(['ORDERS']);
     expect(streams.map(({ config }) => config.name)).toEqual(['ORDERS', 'M_ORDERS']);
     expect(streams[1]!.config).toMatchObject({ max_msgs: 7, mirror: { name: 'ORDERS' } });
     expect(streams[1]!.config).not.toHaveProperty('discard');

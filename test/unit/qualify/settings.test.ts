@@ -22,6 +22,11 @@ it.each<[Json, Json, string[]]>([
     { allow_rollup_hdrs: false },
     ['allow_rollup_hdrs'],
   ],
+  [
+    { ...source('o.>'), republish: { dest: '>' } },
+    { republish: { dest: 'other.>' } },
+    ['republish'],
+  ],
   [{}, { subjects: ['S', 'T'] }, ['subjects']],
   [{ republish: { dest: 'o' } }, { republish: { dest: 'o', headers_only: true } }, ['republish']],
   [{ republish: { dest: '>' } }, { republish: { dest: '>', headers_only: true } }, ['republish']],
@@ -51,6 +56,11 @@ it.each<[Json, string[]]>([
 });
 
 it.each<[Json, Json, Json]>([
+  [
+    { subjects: ['s'], subject_delete_marker_ttl: 1e9 },
+    { allow_rollup_hdrs: true },
+    { allow_rollup_hdrs: false },
+  ],
   [{ mirror: { name: 'O' } }, { mirror_direct: true }, { mirror_direct: false }],
   [
     { subjects: ['s'], republish: { dest: 'o.>' } },

@@ -222,3 +222,8 @@ it.each([
     expect(confirmed().unknownTo(state, mayDrop)).toBe(Number(lacks));
   },
 );
+
+it('the delivery of a marker is no lost one', () => {
+  const state = { lastSeq: 2, lastDeliverySeq: 2, unacknowledged: 1 };
+  expect(Object.assign(confirmed(), { markers: 1 }).unknownTo(state, true)).toBe(1);
+});
