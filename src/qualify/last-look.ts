@@ -195,9 +195,13 @@ export function beyondLedger(
   const acknowledged = maxOf(ledger.acknowledged);
   const newest = ledger.messages.findLast(({ seq }) => seq === acknowledged);
   if (hasMarkers || hasSources(config) || newest === undefined) return [];
+  // The workloads had ended before the last message was sent.
   const { length: open } = ledger.messages.filter(
-    ({ seq, sentMs, isRejected }) =>
-      seq === null && isRejected !== true && passedUntilMs(sentMs) >= newest.sentMs,
+    ({ seq, sentMs, isRejected, headers }) =>
+      seq === null &&
+      isRejected !== true &&
+      headers === undefined &&
+      passedUntilMs(sentMs) >= newest.sentMs,
   );
   return servers.flatMap((server): Obstacle[] => {
     const { last = 0 } = watch.sightings.get(server)?.at(-1) ?? {};

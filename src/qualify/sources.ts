@@ -14,7 +14,7 @@ import {
   type Difference,
 } from './check.js';
 import type { Published } from './ledger.js';
-import type { LimitPeriod } from './limits.js';
+import { writesMarkers, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import type { ReportedCopy } from './misreports.js';
 import { countBelow, windowOf, type Watched } from './sightings.js';
@@ -37,15 +37,19 @@ export interface SourcesExpectation extends Pick<Watched, 'sightings' | 'strays'
   readonly subjectOf: (message: Published) => string | null;
   /** Whether it or a source writes delete markers, which take sequences and leave holes. */
   readonly hasMarkers: boolean;
+  /** Those that were read, by sequence. */
+  readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
   /** Whether a fault can have made it fetch again what it had removed. */
   readonly mayCopyAgain?: boolean;
   /** Messages that were acknowledged before this time must have arrived. So must those that a copy has passed. */
   readonly dueMs: number;
 }
 
+type CheckedCopy = Copy & Partial<Pick<ReportedCopy, 'before'>>;
+
 export function checkSources(
   expectation: SourcesExpectation,
-  copies: readonly (Copy & Partial<Pick<ReportedCopy, 'before'>>)[],
+  copies: readonly CheckedCopy[],
 ): Checked {
   const hidden = unnamedLosses(copies.map(hiddenLossesOf(expectation)));
   const differences: Difference[] = [];
@@ -53,7 +57,7 @@ export function checkSources(
   const anywhere = new Set(copies.flatMap(({ held }) => [...held.values()]));
   // The marker of a source can remove its subject here too, as a rollup.
   const arrived = new Set([
-    ...anywhere,
+    ...withoutMarked(expectation, copies),
     ...(expectation.hasMarkers ? [] : expectation.strays.values()),
   ]);
   for (const [at, copy] of copies.entries()) {
@@ -123,6 +127,30 @@ export function checkSources(
     removedMs: (seq) => (keepsAll ? Infinity : isHeld(seq) ? expectation.dueMs : 0),
     expiredMs: () => 0,
   };
+}
+
+/** What any copy holds, unless a later marker can have replaced it before the next copy was read. */
+function withoutMarked(
+  { markers, periods, subjectOf }: SourcesExpectation,
+  copies: readonly CheckedCopy[],
+): Published[] {
+  const isReplacing = periods.some(
+    (each) =>
+      writesMarkers(each) ||
+      each.facts.maxPerSubject > 0 ||
+      each.facts.config['allow_rollup_hdrs'] === true,
+  );
+  const newest = new Map<string | null, number>();
+  for (const [seq, { subject }] of isReplacing ? (markers ?? []) : [])
+    newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
+  // A copy that had come to the marker and kept the message shows that it does not replace it.
+  return copies.flatMap(({ held, before }) =>
+    [...held].flatMap(([seq, message]) =>
+      message === null || (newest.get(subjectOf(message)) ?? 0) > (before?.last ?? seq)
+        ? []
+        : message,
+    ),
+  );
 }
 
 /** Finds the losses that a limit would hide in the last reading. */

@@ -188,7 +188,7 @@ export class StreamCopies {
   }
 
   #checkSources(copies: readonly Copy[]): Checked {
-    const { origins, subjectOf, watch, hasMarkers } = this.#stream;
+    const { origins, subjectOf, watch, hasMarkers, markers } = this.#stream;
     const sources = origins.map((origin) => {
       const { found, removedMs } = checkCopies(this.#expectationOf(origin, null), []);
       return { name: origin.name, selected: this.selectedOf(origin), found, removedMs };
@@ -202,6 +202,7 @@ export class StreamCopies {
         sightings: watch.sightings,
         strays: watch.strays,
         hasMarkers,
+        markers,
         mayCopyAgain: this.#stream.mayCopyAgain && this.#options.disturbances.isUpset(0, Infinity),
         dueMs: this.#recovery.beganMs,
       },

@@ -1160,14 +1160,15 @@ it('a consumer owes a message that came after the reading, and that its worker w
 });
 
 it.each([
-  [false, []],
-  [true, ['misreported']],
+  [{}, []],
+  [{ isRejected: true }, ['misreported']],
+  [{ headers: { 'Nats-Msg-Id': 'a' } }, ['misreported']],
 ])(
-  'a last sequence is one too high, beside a message that was refused: %s',
-  async (isRejected, symptoms) => {
+  'a last sequence is one too high, beside an unacknowledged message with %j',
+  async (fields, symptoms) => {
     const { stream } = await afterFaults({});
     stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
-    stream.ledger.add('S', 16, 0).isRejected = isRejected;
+    Object.assign(stream.ledger.add('S', 16, 0), fields);
     stream.watch.sightings.set('n1', [{ first: 1, last: 2, messages: 1, bytes: 0, atMs: 1 }]);
     expect(beyondLedger(stream, ['n1'], SHARED.disturbances).map(({ symptom }) => symptom)).toEqual(
       symptoms,

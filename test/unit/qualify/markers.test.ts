@@ -4,6 +4,7 @@ import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Ledger, type Published } from '../../../src/qualify/ledger.js';
 import { markerLivesMs } from '../../../src/qualify/limits.js';
 import { unevenMarkers } from '../../../src/qualify/markers.js';
+import { checkSources } from '../../../src/qualify/sources.js';
 
 const ALL = { 4: 'a', 5: 'b', 6: 'a' };
 
@@ -64,5 +65,40 @@ it.each([
       untilMs: 10_000 * (at + 1),
     }));
     expect(markerLivesMs(periods, storedMs)).toEqual(livesMs);
+  },
+);
+
+it.each([
+  [true, 'a', 1, []],
+  [true, 'a', 2, ['lost']],
+  [true, 'b', 1, ['lost']],
+  [false, 'a', 1, ['lost']],
+])(
+  'with rollups (%s) and the marker 2 on %s, only a copy of sources that is at %i holds message 1',
+  (allows, subject, last, symptoms) => {
+    const ledger = new Ledger(0);
+    const message = ledger.add('a', 16, 0);
+    ledger.acknowledge(message, 1);
+    const facts = factsOfConfig({ name: 'ALL', allow_rollup_hdrs: allows });
+    const expectation = {
+      sources: [{ name: 'S', selected: [message], found: new Map(), removedMs: () => 0 }],
+      periods: [{ facts, fromMs: 0, untilMs: 1 }],
+      subjectOf: () => 'a',
+      markers: new Map([[2, { subject }]]),
+      hasMarkers: true,
+      sightings: new Map(),
+      strays: new Map(),
+      dueMs: Infinity,
+    };
+    const { differences } = checkSources(expectation, [
+      {
+        server: 'n1',
+        held: new Map([[1, message]]),
+        upTo: Infinity,
+        before: { first: 1, last, messages: last },
+      },
+      { server: 'n2', held: new Map(), upTo: Infinity },
+    ]);
+    expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
   },
 );
