@@ -56,9 +56,8 @@ function missesNothing({ steps }: KnownService, { streams }: Baseline): boolean 
 }
 
 /**
- * A shutdown that waits for a handler is longer than that of an idle service, and it may wait only for some kinds.
- * Nothing shows after the signal
- * which consumers it has deleted, so all have to be durable.
+ * A shutdown that waits for a handler is longer than that of an idle service, and it may wait only for
+ * some kinds. Nothing shows after the signal which consumers it has deleted, so all have to be durable.
  */
 function amidSlowHandlers(service: KnownService, baseline: Baseline): Goal[] {
   if (!missesNothing(service, baseline)) return [];
