@@ -14,7 +14,7 @@ import type { Attempt } from './workloads/workload.js';
 /** Well beyond the longest ack wait of a run. */
 export const DELIVERED_WITHIN_MS = 5_000;
 const WHOLE = 'of its load';
-/** What a server responds to a message that is too large, or to the commit of a batch with one. */
+/** The errors for an oversized message, and for a batch that contains such a message. */
 const SIZE_REFUSAL = /message size exceeds|message too? large|batch is incomplete/;
 
 /** Work that must go on, with the symptom and the text for its stall. */

@@ -13,12 +13,20 @@ type Stream = Pick<TestedStream, 'markers' | 'periods' | 'subjectOf'> & {
   readonly origins: readonly Pick<TestedStream, 'ledger' | 'periods'>[];
 };
 
+/** By subject: the sequence of its newest marker. */
+export function newestMarkers(
+  markers: Iterable<readonly [number, { readonly subject: string }]>,
+): Map<string | null, number> {
+  const newest = new Map<string | null, number>();
+  for (const [seq, { subject }] of markers)
+    newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
+  return newest;
+}
+
 export function unevenMarkers(stream: Stream, copies: readonly ReportedCopy[]): Obstacle[] {
   const hasToStay = stayRule(stream);
   // A marker is a rollup, so only the newest one of a subject has to stay.
-  const newest = new Map<string, number>();
-  for (const [seq, { subject }] of stream.markers)
-    newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
+  const newest = newestMarkers(stream.markers);
   const all = new Map(copies.flatMap(({ markers = [] }) => [...markers]));
   return copies.flatMap((copy) => {
     const { server, before, markers = new Map<number, string>() } = copy;

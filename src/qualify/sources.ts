@@ -16,6 +16,7 @@ import {
 import type { Published } from './ledger.js';
 import { writesMarkers, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
+import { newestMarkers } from './markers.js';
 import type { ReportedCopy } from './misreports.js';
 import { countBelow, windowOf, type Watched } from './sightings.js';
 import { SourceCounts } from './source-counts.js';
@@ -140,9 +141,7 @@ function withoutMarked(
       each.facts.maxPerSubject > 0 ||
       each.facts.config['allow_rollup_hdrs'] === true,
   );
-  const newest = new Map<string | null, number>();
-  for (const [seq, { subject }] of isReplacing ? (markers ?? []) : [])
-    newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
+  const newest = newestMarkers(isReplacing ? (markers ?? []) : []);
   // A copy that had come to the marker and kept the message shows that it does not replace it.
   return copies.flatMap(({ held, before }) =>
     [...held].flatMap(([seq, message]) =>
