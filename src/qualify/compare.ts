@@ -35,6 +35,8 @@ export interface Row {
   readonly planOf: (seed: number) => StreamsPlan;
 }
 
+type PairedRun = CellRun & Pick<Outcome, 'isPartial'>;
+
 export interface ComparedScenario extends Pick<Row, 'name' | 'planOf' | 'runsBoth'> {
   /** Its streams also go through a rolling upgrade. */
   readonly isUpgraded: boolean;
@@ -147,13 +149,14 @@ export function assessRow(
 
 /**
  * A finding has nothing to be compared with if the other run left its stream undecided, or for a crash
- * all its streams. That is a gap, unless the other version shows the same in another run: with that
- * seed if it has decided the stream with it, and otherwise in a pair in which both show it.
+ * all its streams. That is a gap, unless a failure cut that run short, and its version shows the same in another run:
+ * with that seed if it has decided the stream with it, and otherwise in a pair in which both show it.
  */
-export function pairsOf({ cells: [old, next] }: Row): [old: CellRun, next: CellRun][] {
-  const beside = (at: number, own: Cell, { runs }: Cell): CellRun => {
+export function pairsOf({ cells: [old, next] }: Row): [old: PairedRun, next: PairedRun][] {
+  const beside = (at: number, own: Cell, { runs }: Cell): PairedRun => {
     const run = own.runs[at]!;
     const isMatched = (finding: Finding): boolean => {
+      if (!isCutShort(runs[at]!)) return false;
       const repeats = runs.filter((other) => other.seed === run.seed && decides(other, finding));
       const shared = runs.filter((_, nth) => own.runs[nth]?.findings.some(isLike(finding)));
       return (repeats.length > 0 ? repeats : shared).some((other) => covers(other, finding));
@@ -162,11 +165,24 @@ export function pairsOf({ cells: [old, next] }: Row): [old: CellRun, next: CellR
     const alone = run.findings.find((each) => !findings.includes(each) && !isMatched(each));
     const gap =
       alone && `${alone.symptom} on ${subjectOf(alone)}, which the other version left undecided`;
-    return { ...run, findings, gap: run.gap ?? gap ?? null };
+    return {
+      ...run,
+      findings,
+      gap: run.gap ?? gap ?? null,
+      isPartial: findings.length < run.findings.length,
+    };
   };
   return old.runs
     .slice(0, next.runs.length)
     .map((_, at) => [beside(at, old, next), beside(at, next, old)]);
+}
+
+/**
+ * By a crash, or by the symptom of an origin. A run with a doubt or without a fault decides a stream
+ * only if that fails, so such runs would make their version seem to fail always.
+ */
+function isCutShort({ gap, findings }: CellRun): boolean {
+  return gap === null || findings.some(({ stream }) => stream === null);
 }
 
 function decides(run: CellRun, finding: Finding): boolean {
@@ -185,7 +201,7 @@ function isLike(finding: Finding): (other: Finding) => boolean {
   return (other) => other.symptom === finding.symptom && subjectOf(other) === subjectOf(finding);
 }
 
-export function outcomeOf({ seed, findings, gap }: CellRun): Outcome {
+export function outcomeOf({ seed, findings, gap, isPartial = false }: PairedRun): Outcome {
   const amounts = new Map<string, number>();
   const add = (key: string, amount: number): unknown =>
     amounts.set(key, (amounts.get(key) ?? 0) + amount);
@@ -194,7 +210,7 @@ export function outcomeOf({ seed, findings, gap }: CellRun): Outcome {
     add(key, finding.amount);
     for (const part of finding.parts ?? []) add(`${key} (${part})`, finding.amounts?.[part] ?? 1);
   }
-  return { seed, amounts, hasGap: gap !== null };
+  return { seed, amounts, hasGap: gap !== null, isPartial };
 }
 
 /** The same streams, with one server after the other upgraded in place of the faults. */

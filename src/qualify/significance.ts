@@ -27,7 +27,7 @@ export const PAIRS_AFTER_FAILURE = 5;
 const PAIRS_TO_LEVEL = 10;
 const PAIRS_AT_ONCE = 2;
 /** A seed prevents a pass while the new version is worse in more than one of this many pairs. */
-const PAIRS_PER_WORSE = 3;
+const PAIRS_PER_WORSE = 9;
 
 export interface Outcome {
   readonly seed: number;
@@ -35,6 +35,8 @@ export interface Outcome {
   readonly amounts: ReadonlyMap<string, number>;
   /** Whether it left a stream or a fault undecided. */
   readonly hasGap: boolean;
+  /** Whether it has a further symptom, on a stream that the other run of its pair did not come to. */
+  readonly isPartial?: boolean;
 }
 
 export type Pair = readonly [old: Outcome, next: Outcome];
@@ -68,7 +70,8 @@ export function assess(pairs: readonly Pair[], { rows, maxRuns, apart = 0 }: Rul
   // Other seeds have other faults, so a bug that was fixed there does not make up for these.
   const open = suspect === null ? oftenWorse(pairs, apart) : [];
   const adjacent = pairs.length - apart;
-  const isLevel = suspect === null && adjacent >= needed;
+  const compared = pairs.slice(apart).filter(([, next]) => next.isPartial !== true);
+  const isLevel = suspect === null && compared.length >= needed;
   if (isLevel && open.length === 0) {
     if (pairs.some(([, next]) => hasFailed(next))) return final('fails on both');
     const isBetter =

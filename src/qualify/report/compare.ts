@@ -6,7 +6,6 @@ import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.
 import { untestedLines } from '../../report/untested.js';
 import type { Cell } from '../cells.js';
 import { assessRow, outcomeOf, pairsOf, type Row, type RowResult } from '../compare.js';
-import { LARGER } from '../significance.js';
 import {
   notTestedOf,
   skippedTexts,
@@ -71,16 +70,20 @@ export function comparisonOf(
     );
     const before = about.old === about.new ? `the old ${about.old}` : about.old;
     const against = way === undefined ? `on ${before}` : `with restarts of ${before}`;
-    // Amounts that count as equal may still differ, so the reader gets them.
+    // What counts as level may still differ, so the reader gets it.
     const symptoms =
       result === 'fails on both' ? largerOf(next, old) : suspect === null ? [] : [suspect];
     const differences = symptoms.map((each) => {
       const rates = `${each} ${rateText(next, each)}; ${against} ${rateText(old, each)}`;
-      return result === 'fails on both'
-        ? `${rates}; amounts within a factor of ${LARGER} count as equal`
-        : rates;
+      return result === 'fails on both' ? `${rates}; pair by pair it was not the worse one` : rates;
     });
-    const reasons = [...differences, ...new Set(gaps)];
+    const { length: partial } = pairsOf(row).filter(([, run]) => run.isPartial);
+    const uncompared = `in ${counted(partial, 'pair')}, a symptom had nothing to be compared with`;
+    const reasons = [
+      ...differences,
+      ...new Set(gaps),
+      ...(partial > 0 && gaps.length === 0 ? [uncompared] : []),
+    ];
     if (way === undefined) return { name, result, reasons, cells: [old, next] };
     return {
       name,
@@ -107,12 +110,21 @@ export function comparisonOf(
   return { schema: 1, result, ...about, rows: summaries, ...notTested };
 }
 
-/** The symptoms whose amounts add up to more in one cell than in the other. */
+/** The symptoms that one cell has more often than the other, with a further seed, or with a larger sum of amounts. */
 function largerOf(cell: CellSummary, other: CellSummary): string[] {
   const totalOf = ({ outcomes }: CellSummary, symptom: string): number =>
     sumOf(outcomes, ({ amounts }) => amounts[symptom] ?? 0);
   const symptoms = new Set(cell.outcomes.flatMap(({ amounts }) => Object.keys(amounts)));
-  return [...symptoms].filter((each) => totalOf(cell, each) > totalOf(other, each));
+  const seedsOf = ({ outcomes }: CellSummary, symptom: string): number[] =>
+    outcomes.flatMap(({ seed, amounts }) => (symptom in amounts ? seed : []));
+  return [...symptoms].filter((each) => {
+    const [own, others] = [seedsOf(cell, each), seedsOf(other, each)];
+    return (
+      own.length > others.length ||
+      own.some((seed) => !others.includes(seed)) ||
+      totalOf(cell, each) > totalOf(other, each)
+    );
+  });
 }
 
 /** `in 2 of 5 runs (amount up to 60, seed 3)`. */

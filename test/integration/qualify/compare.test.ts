@@ -117,7 +117,7 @@ describe('versions that fail alike are called worse at most once in 20', () => {
   it.each(versions)('with %s', async (_, version) => {
     const alike = { old: version, next: version };
     expect((await sharesOf(alike, 600)).worse).toBeLessThanOrEqual(0.05);
-    expect((await sharesOf({ ...alike, mixed: version }, 200)).worse).toBeLessThanOrEqual(0.05);
+    expect((await sharesOf({ ...alike, mixed: version }, 600)).worse).toBeLessThanOrEqual(0.05);
     expect(
       (await sharesOf({ ...alike, scenarios: 10, runsBoth: false }, 300)).worse,
     ).toBeLessThanOrEqual(0.05);
@@ -310,8 +310,8 @@ describe('a bug of the old version does not hide', () => {
       more: [9, 9],
     });
     const healed: Pair = [outcome(9, false), outcome(9, false)];
-    expect(assess([...pairs, healed], rules).result).toBe('undecided');
-    expect(assess([...pairs, healed, healed], rules).result).toBe('fails on both');
+    expect(assess([...pairs, ...Array<Pair>(7).fill(healed)], rules).result).toBe('undecided');
+    expect(assess([...pairs, ...Array<Pair>(8).fill(healed)], rules).result).toBe('fails on both');
   });
 
   it('a regression, because the old version failed in runs that were apart in time', () => {
@@ -387,16 +387,17 @@ describe('the upgrade and the rollback', () => {
 });
 
 it.each([
-  ['once', 'fails on both'],
-  ['always', 'undecided'],
+  ['once', 5, 'undecided'],
+  ['once', 6, 'fails on both'],
+  ['always', 6, 'undecided'],
 ])(
-  'a mirror that both versions leave stuck, and that the old one %s left unchecked: %s',
-  (how, result) => {
+  'a mirror that both versions leave stuck, and that the old one %s left unchecked in %i pairs: %s',
+  (how, pairs, result) => {
     const [row] = rowsOf([{ name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: false }], {
       binary: '1',
       upgradeTo: '2',
     });
-    for (let seed = 1; seed <= 5; seed++) {
+    for (let seed = 1; seed <= pairs; seed++) {
       const stuck = runOf({ stuck: 1 }, seed);
       const isUnchecked = how === 'always' || seed === 1;
       row!.cells[0].runs.push(isUnchecked ? { ...stuck, findings: [], decided: [] } : stuck);
@@ -436,6 +437,16 @@ describe('a finding that the other run could not have had', () => {
       [
         [runOf({ lost: 50 }, 1), runOf({}, 1)],
         ...times<[CellRun, CellRun]>(9, [unchecked(2), runOf({ lost: 50 }, 2)]),
+      ],
+    ],
+    [
+      'is not excused by runs that lack a fault, which decide only when they fail',
+      [
+        ...times<[CellRun, CellRun]>(5, [
+          { ...runOf({ lost: 10 }, 1), gap: 'no kill' },
+          runOf({ lost: 10 }, 1),
+        ]),
+        ...times<[CellRun, CellRun]>(10, [runOf('no kill', 1), runOf({ lost: 10 }, 1)]),
       ],
     ],
     [
@@ -487,7 +498,7 @@ it('a row that fails on both shows the amounts that have grown a little', async 
   const [row] = (await simulate({ old: () => ({ lost: 100 }), next: () => ({ lost: 140 }) })).rows;
   expect(row).toMatchObject({
     result: 'fails on both',
-    reasons: [expect.stringMatching(/up to 140.*up to 100.*within a factor of 1.5 count as equal/)],
+    reasons: [expect.stringMatching(/up to 140.*up to 100.*not the worse one/)],
   });
 });
 
