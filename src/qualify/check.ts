@@ -7,28 +7,24 @@ import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { numberOf } from '../base/json.js';
 import { counted, duration, grouped, groupedRange } from '../base/text.js';
-import { rangesOf } from '../core/stream/ranges.js';
 import type { SeqRange } from '../core/stream/types.js';
 import { retentionOf } from './config.js';
+import {
+  Differences,
+  MESSAGES,
+  unnamedLosses,
+  type Difference,
+  type Report,
+} from './differences.js';
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES, periodsOn, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
-import type { Obstacle } from './symptoms.js';
 
-/** From the gravest: a shifted stream also lacks messages under their own sequences. */
-export const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
-type DataSymptom = (typeof DATA_SYMPTOMS)[number];
+/** A marker can overtake a message for about as long as a publish may take. */
+const MARKER_RACE_MS = 5_000;
 
-/** The part of every difference from the ledger. */
-export const MESSAGES = 'messages';
-/** The parts of a loss that was not repaired. */
-const LOST = [MESSAGES, 'permanent'];
-/** The part of a loss that no replica can make good. */
-const EVERYWHERE = 'every replica';
-
-const RANGES_SHOWN = 3;
 export const EARLIER = 'during the run, a replica';
 
 export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs' | 'overMs'> {
@@ -41,12 +37,6 @@ export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'
   readonly damaged?: ReadonlySet<string>;
   /** For a mirror: the check of its origin. */
   readonly origin: Checked | null;
-}
-
-export interface Difference extends Pick<Obstacle, 'parts' | 'amounts' | 'text'> {
-  readonly symptom: DataSymptom;
-  /** How many messages it concerns. */
-  readonly amount: number;
 }
 
 export interface Checked {
@@ -71,8 +61,6 @@ export interface Checked {
   readonly expiredMs: (seq: number) => number;
 }
 
-type Report = (symptom: DataSymptom, server: string, seq: number, example?: string) => void;
-
 export function checkCopies(expectation: Expectation, copies: readonly Copy[]): Checked {
   const { periods, origin } = expectation;
   const differences = new Differences();
@@ -88,6 +76,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     const own = periodsOn(server, periods);
     return own === null ? losses : new Losses(entries, { ...history, periods: own }, copies);
   };
+  const mayBeRolledUp = rollupRule(entries, expectation.markers);
   /** By server: how many messages it lacks in the end. */
   const lasting = new Map<string, number>();
   const shortfalls = copies.map((copy) => {
@@ -99,6 +88,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
       if (fate !== 'lost') continue;
       const { seq, message } = entries[at]!;
       if (copies.every(({ held }) => held.get(seq) !== message)) differences.nowhere.add(seq);
+      if (hasMarkers && !mayBeRolledUp(entries[at]!)) differences.unmarked.add(seq);
       differences.add(
         message!.seq === null ? 'diverged' : 'lost',
         copy.server,
@@ -182,20 +172,21 @@ function withCopiedMarkers(expectation: Expectation, entries: readonly Placed[])
   };
 }
 
-/** The parts of a loss of which no replica has this many messages. */
-export function lostParts(count: number): Pick<Difference, 'parts' | 'amounts'> {
-  if (count === 0) return { parts: LOST };
-  return { parts: [...LOST, EVERYWHERE], amounts: { [EVERYWHERE]: count } };
-}
-
-/** Reports the losses whose sequences are not known. The smallest loss of any copy counts as lost on every replica. */
-export function unnamedLosses(
-  byCopy: readonly (readonly Pick<Difference, 'amount' | 'text'>[])[],
-): Difference[][] {
-  const shared = minOf(byCopy.map((own) => sumOf(own, ({ amount }) => amount)));
-  return byCopy.map((own) =>
-    own.map((each) => ({ symptom: 'lost', ...each, ...lostParts(Math.min(each.amount, shared)) })),
-  );
+/** Returns whether a marker can have come right after a message, on its subject. One that was not read can be on any. */
+function rollupRule(
+  entries: readonly Placed[],
+  markers: Expectation['markers'],
+): (entry: Placed) => boolean {
+  const nextMs = new Map<string | null, number>();
+  const followed = new Set<Placed>();
+  for (const entry of entries.toReversed()) {
+    const { seq, subject, message, sentMs } = entry;
+    const isNear = (on: string | null): boolean =>
+      (nextMs.get(on) ?? Infinity) <= sentMs + MARKER_RACE_MS;
+    if (message === null) nextMs.set(markers?.get(seq)?.subject ?? null, sentMs);
+    else if (isNear(subject) || isNear(null)) followed.add(entry);
+  }
+  return (entry) => followed.has(entry);
 }
 
 /** The subject of a workload's message tells which client has lost it. */
@@ -327,55 +318,4 @@ function holesIn(
       holes.push({ seq, sentMs: before.message.sentMs });
   }
   return holes;
-}
-
-const TEXTS: Readonly<Record<DataSymptom, (count: number) => string>> = {
-  shifted: (count) => `holds ${counted(count, 'message')} under another sequence`,
-  lost: (count) => `lacks ${counted(count, 'acknowledged message')}`,
-  changed: (count) => `holds ${counted(count, 'message')} that nobody published to it`,
-  duplicated: (count) => `holds ${counted(count, 'message')} a second time`,
-  diverged: (count) => `lacks ${counted(count, 'unanswered message')} that a copy has stored`,
-};
-
-/** Collects the sequences for each symptom and server. */
-class Differences {
-  readonly #found = new Map<
-    string,
-    { symptom: DataSymptom; server: string; seqs: number[]; example: string | undefined }
-  >();
-  readonly #unnamed: Difference[] = [];
-  count = 0;
-  /** The lost sequences that no copy has. */
-  readonly nowhere = new Set<number>();
-
-  readonly add: Report = (symptom, server, seq, example) => {
-    this.count++;
-    const first = () => ({ symptom, server, seqs: [], example });
-    getOrInsert(this.#found, `${symptom} ${server}`, first).seqs.push(seq);
-  };
-
-  /** For messages whose sequences are not known. */
-  addUnnamed(difference: Difference): void {
-    this.count++;
-    this.#unnamed.push(difference);
-  }
-
-  list(): Difference[] {
-    const listed = [...this.#found.values()].map(({ symptom, server, seqs, example }) => {
-      const distinct = new Set(seqs);
-      const ranges = rangesOf(distinct).map(groupedRange);
-      const shown = ranges.slice(0, RANGES_SHOWN).join(', ');
-      const which = example === undefined ? shown : `the first is ${example}`;
-      const more = example === undefined && ranges.length > RANGES_SHOWN ? ', …' : '';
-      const shared = distinct.size < seqs.length ? ' (some share a sequence)' : '';
-      const text = `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}${shared}`;
-      const parts =
-        symptom === 'lost'
-          ? lostParts(seqs.filter((seq) => this.nowhere.has(seq)).length)
-          : { parts: [MESSAGES] };
-      return { symptom, amount: seqs.length, ...parts, text };
-    });
-    const rank = ({ symptom }: Difference): number => DATA_SYMPTOMS.indexOf(symptom);
-    return [...listed, ...this.#unnamed].sort((one, other) => rank(one) - rank(other));
-  }
 }

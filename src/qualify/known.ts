@@ -1,6 +1,7 @@
 /** Recognises the findings that look like a bug of docs/server-bugs.md. They still count. */
 import { isAtLeast } from '../nats/version.js';
 import { FULL_REFUSAL } from './config.js';
+import { EVERYWHERE, UNMARKED } from './differences.js';
 import type { Finding } from './findings.js';
 import { PUSHED_OUT } from './workloads/rules.js';
 
@@ -70,8 +71,11 @@ const KNOWN: readonly KnownBug[] = [
   },
   {
     title: 'A delete marker removes a newer message',
-    isLike: ({ symptom, traits }) =>
-      symptom === 'lost' && /(replicated|scaled), delete markers$/.test(traits),
+    isLike: ({ symptom, traits, parts = [] }) =>
+      symptom === 'lost' &&
+      parts.includes(EVERYWHERE) &&
+      !parts.includes(UNMARKED) &&
+      /(replicated|scaled), delete markers$/.test(traits),
   },
   {
     title: 'A killed replica keeps expired messages of a stream with markers',

@@ -5,14 +5,8 @@
  */
 import { maxOf, pushAll, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import {
-  EARLIER,
-  lostParts,
-  unnamedLosses,
-  MESSAGES,
-  type Checked,
-  type Difference,
-} from './check.js';
+import { EARLIER, type Checked } from './check.js';
+import { lostParts, unnamedLosses, MESSAGES, type Difference } from './differences.js';
 import type { Published } from './ledger.js';
 import { writesMarkers, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
@@ -189,7 +183,7 @@ function hiddenLossesOf(
 function beyondNamed(hidden: readonly Difference[], named: number, server: string): Difference[] {
   if (named === 0) return [...hidden];
   const amount = sumOf(hidden, (each) => each.amount) - named;
-  const text = `${server} lost ${counted(amount, 'more message')}, which a limit would hide`;
+  const text = `${server} lost ${counted(amount, 'more message')}, by the counts that it reported`;
   return amount > 0 ? [{ symptom: 'lost', amount, parts: [MESSAGES], text }] : [];
 }
 

@@ -2,7 +2,7 @@
 import { expect, it, vi } from 'vitest';
 import { LockstepError } from '../../../src/base/errors.js';
 import { Arrivals } from '../../../src/qualify/arrivals.js';
-import { unnamedLosses } from '../../../src/qualify/check.js';
+import { unnamedLosses } from '../../../src/qualify/differences.js';
 import { Leftovers, type ReadCopy } from '../../../src/qualify/leftovers.js';
 import { Deliveries } from '../../../src/qualify/workloads/deliveries.js';
 import { afterFaults, NOTHING, SHARED } from '../../support/after-faults.js';

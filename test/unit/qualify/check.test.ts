@@ -841,3 +841,21 @@ it.each([
   });
   expect(symptomsOf(checked)).toEqual(symptoms);
 });
+
+it.each([
+  [3, 'a', false],
+  [3, null, false],
+  [3, 'b', true],
+  [11, 'a', true],
+])('message 2 on a is lost, and %i is a marker on %s: without a marker is %s', (seq, on, is) => {
+  const all = publish(12);
+  const held = holding(
+    all,
+    span(1, 12).filter((each) => each !== 2 && each !== seq),
+  );
+  const { differences } = check(all.toSpliced(seq - 1, 1), [held], {
+    periods: [period({ subject_delete_marker_ttl: 1e9 })],
+    markers: new Map(on === null ? [] : [[seq, { subject: on }]]),
+  });
+  expect(differences.map(({ parts }) => parts.includes('without a marker'))).toEqual([is]);
+});

@@ -14,7 +14,6 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   ['stuck', 'sources, scaled', null, '2.15.2', true],
   ['stuck', 'sources, replicated', null, '2.15.2', false],
   ['shifted', 'mirror, scaled, discard: new', null, '2.15.2', true],
-  ['lost', 'stream, replicated, delete markers', null, '2.15.3', true],
   ['lost', 'stream, replicated', null, '2.15.3', false],
   ['lost', 'interest stream, scaled', null, '2.15.3', true],
   ['behind', 'mirror, replicated', null, '2.15.3', true],
@@ -100,4 +99,14 @@ it.each([
 ])('a %s that says "%s" is a bug of the manual: %s', (traits, text, is) => {
   const title = knownBugOf({ symptom: 'unavailable', traits, consumer: null, text }, '2.15.2');
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
+});
+
+it.each([
+  [['every replica'], true],
+  [['every replica', 'without a marker'], false],
+  [[], false],
+])('a loss in a stream with markers (%j) is a bug of the manual: %s', (parts, is) => {
+  const traits = 'stream, replicated, delete markers';
+  const title = knownBugOf({ symptom: 'lost', traits, consumer: null, parts, text: '' }, '2.15.3');
+  expect(title !== null && PAGE.includes(`## ${title}\n`)).toBe(is);
 });
