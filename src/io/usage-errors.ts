@@ -15,14 +15,18 @@ export function nearest(word: string, words: readonly string[]): string {
 }
 
 /**
- * The known word that is a typo away, has the same letters in another order, or begins like this.
+ * The known word that is a typo away, has the same letters in another order, begins like this, or
+ * ends with it, as `trialTimeout` does with `timeout`.
  */
 export function meant(word: string, words: readonly string[]): string | undefined {
   if (words.length === 0) return undefined;
   const best = closest(word, words);
   const slip = Math.max(1, Math.floor(best.length / 3));
   const isNear = distance(word.toLowerCase(), best.toLowerCase()) <= slip;
-  return isNear ? best : words.find((known) => isMixedUp(known, word) || begins(known, word));
+  return isNear
+    ? best
+    : (words.find((known) => isMixedUp(known, word) || begins(known, word)) ??
+        words.find((known) => ends(known, word)));
 }
 
 /**
@@ -44,6 +48,10 @@ function lettersOf(word: string): string {
 
 function begins(known: string, word: string): boolean {
   return word.length >= BEGINNING && known.toLowerCase().startsWith(word.toLowerCase());
+}
+
+function ends(known: string, word: string): boolean {
+  return word.length >= BEGINNING && known.endsWith(word.charAt(0).toUpperCase() + word.slice(1));
 }
 
 export function isOneLine(text: string): boolean {
