@@ -119,11 +119,13 @@ export class NatsFixture implements AsyncDisposable {
       patience: new Patience(this.#over.signal),
       signal: this.#over.signal,
       beforeSend: async (position, subject, stream) => {
-        if (this.services.length === 0) return;
+        if (this.services.length === 0) return 0;
         await this.#pacer?.nextTurn();
-        if (traffic.sentByTest++ < STEPS_MAX) traffic.sends.push(subject);
+        const number = ++traffic.sentByTest;
+        if (number <= STEPS_MAX) traffic.sends.push(subject);
         if (position === 'single') traffic.sentSingly++;
         await this.#armed?.beforeSend(position, stream === undefined ? null : { stream, subject });
+        return number;
       },
       requestTimeout: () => {
         const ms = this.#armed?.patienceMs ?? null;

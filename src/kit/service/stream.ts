@@ -16,6 +16,7 @@ import { matches } from '../../verify/selection.js';
 import type { FaultMark, Suspect } from '../received/fault-marks.js';
 import { Consumer } from './consumer.js';
 import { byName, bytesOf, checkSubject, StreamMessage } from './messages.js';
+import { STEPS_MAX, storedLabel } from './proxy/traffic.js';
 import { sequencesText } from './records.js';
 import { findDestroyed, readContents, type StreamContents } from './stream-contents.js';
 import { quietAfterTest, type Position, type TestParts } from './test-parts.js';
@@ -170,8 +171,8 @@ export class Stream {
         checkKeys('publish', message, ['subject', 'body', 'id', 'headers']);
         const { subject } = message;
         checkSubject('publish: subject', subject);
-        await this.#parts.beforeSend(positionIn(list, index++), subject, this.name);
-        await this.#store(message, withinMs);
+        const number = await this.#parts.beforeSend(positionIn(list, index++), subject, this.name);
+        await this.#store(message, number, withinMs);
         if (pauseMs > 0) await sleep(pauseMs);
       }
     } finally {
@@ -179,7 +180,7 @@ export class Stream {
     }
   }
 
-  async #store(message: NewMessage, withinMs: number): Promise<void> {
+  async #store(message: NewMessage, number: number, withinMs: number): Promise<void> {
     const { subject, body = '', id = `${this.name}-${this.#sent + 1}`, headers = {} } = message;
     const { client, traffic } = this.#parts;
     this.#sent++;
@@ -197,6 +198,9 @@ export class Stream {
         const atMs = isDuplicate ? firstMs : Date.now();
         const stored = { seq, subject, body: payload, headers: named, atMs };
         traffic.stream(stream).add(new StreamMessage(stored), isDuplicate ? 'retry' : 'publisher');
+        const label = storedLabel({ stream, seq });
+        if (traffic.sentAs.size < STEPS_MAX && !traffic.sentAs.has(label))
+          traffic.sentAs.set(label, number);
         return;
       } catch (error) {
         if (!isTransient(error)) throw error;

@@ -27,8 +27,11 @@ export interface TestParts {
   readonly patience: Patience;
   /** Aborted when the test is over. */
   readonly signal: AbortSignal;
-  /** Awaited before the test sends a message, so that an armed fault can hold it back. A request has no stream. */
-  readonly beforeSend: (position: Position, subject: string, stream?: string) => Promise<void>;
+  /**
+   * Awaited before the test sends a message, so that an armed fault can hold it back. A request has no stream.
+   * Returns the number of the message; 0: no service has started yet.
+   */
+  readonly beforeSend: (position: Position, subject: string, stream?: string) => Promise<number>;
   /** How long an attempt of `request` waits, unless the test says so. */
   readonly requestTimeout: () => string;
   /** The default time limit of a wait for the work of services. */

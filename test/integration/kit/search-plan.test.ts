@@ -17,6 +17,7 @@ import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js
 import type { Trial } from '../../../src/kit/service/search/report.js';
 import { sourcesMet } from '../../../src/kit/service/search/late-sources.js';
 import { missedConsumers } from '../../../src/kit/service/search/missed-consumers.js';
+import { goalsWith } from '../../../src/kit/service/search/goal.js';
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
 import { sourcesLeftOut } from '../../../src/kit/service/search/work-points.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
@@ -1255,6 +1256,25 @@ describe('the result', () => {
     const run = { trial, proof: proved(''), failure: null, baseline: null };
     coverage.add(run, { points: [{ nth: 3 }] });
     expect(coverage.notTested).toContain('killBeforeTerm (term 3), which was not reached');
+  });
+
+  it('does not take the one kill that meets a backlog for all kills of its handler', () => {
+    const baseline = baselineOf(work([400, 330], 'serial'));
+    const options = optionsOf('randomKill');
+    const coverage = new Coverage(baseline, null, { ...options, ignore: [] });
+    const { trials } = planSearch(baseline, options);
+    const [first] = goalsWith({ hold: 0 }, [trials[0]!.goal]);
+    for (const { point, goal } of [
+      ...trials,
+      { ...trials[0]!, goal: { ...first!, isForBacklog: true } },
+    ])
+      coverage.add(
+        { trial: { point, outcome: 'passed' }, proof: proved(''), failure: null } as never,
+        goal,
+      );
+    expect(coverage.notTested[0]).toMatch(
+      /10[01] ms apart \(the widest gap, in the handler of in.created/,
+    );
   });
 
   it('counts the slowest handler for that distance', () => {

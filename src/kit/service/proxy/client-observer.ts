@@ -25,7 +25,7 @@ import {
   readsMessage,
   storedSubject,
 } from './subjects.js';
-import { setBounded, type OpenRequest, type Step, type Traffic } from './traffic.js';
+import { setBounded, storedLabel, type OpenRequest, type Step, type Traffic } from './traffic.js';
 
 const STATUS = /^NATS\/1\.0 \d/;
 const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
@@ -419,7 +419,7 @@ function stepOf(
   subject: string,
   { storedMs: _, ...delivery }: Delivery,
 ): OwnStep {
-  return { kind, subject, label: `seq ${delivery.seq} of ${delivery.stream}`, ...delivery };
+  return { kind, subject, label: storedLabel(delivery), ...delivery };
 }
 
 export function labelOf({ subject, payload }: { subject: string; payload: Uint8Array }): string {

@@ -51,6 +51,8 @@ export interface Step {
   readonly headersDigest?: string;
   /** Of a request and its reply in the trial without a fault: which of the equal requests it is, from 1. */
   readonly occurrence?: number;
+  /** In that trial: the number of the test's message, if a stream has stored it for `publish()`; 0: before the first service. */
+  readonly sentAs?: number;
   /** Of an HTTP request: which of the service's ports it came to, from 1. */
   readonly door?: number;
   /** Of a delivery: lockstep has asked for it before the end of the ack wait. */
@@ -114,6 +116,8 @@ export class Traffic {
   sentSingly = 0;
   /** The subjects of the first of them. */
   readonly sends: string[] = [];
+  /** By label: the `sentAs` of the steps about a stored message. */
+  readonly sentAs = new Map<string, number>();
   /** The names of the consumers that delivered in the trial without a fault; null: there was none before. */
   earlierConsumers: ReadonlySet<string> | null = null;
   /** The streams of which a service has tried to answer a message, also in the trial without a fault. */
@@ -177,6 +181,10 @@ export class Traffic {
   noteActivity(text: string): void {
     this.#lastActivity = { atMs: Date.now(), text };
   }
+}
+
+export function storedLabel({ stream, seq }: { stream: string; seq: number }): string {
+  return `seq ${seq} of ${stream}`;
 }
 
 export function inputsIn<S extends Step>(steps: readonly S[]): S[] {

@@ -1,5 +1,5 @@
 /** What the trial without a fault has shown. The points of a search are chosen from it. */
-import { maxOf, minOf } from '../../../base/collections.js';
+import { defined, maxOf, minOf } from '../../../base/collections.js';
 import { numberOf, objectOf } from '../../../base/json.js';
 import { isReplicated } from '../../../nats/jetstream/descriptions.js';
 import { isDurable, listConsumers } from '../../../testbed/client.js';
@@ -98,9 +98,12 @@ export async function observeBaseline({
     const patterns = observers
       .flatMap(({ connections }) => connections)
       .flatMap(({ subscriptions }) => [...subscriptions.values()]);
+    const steps = traffic.steps
+      .filter(({ service }) => names.includes(service))
+      .map((step) => ({ ...step, ...defined({ sentAs: traffic.sentAs.get(step.label) }) }));
     return {
       name,
-      steps: withOccurrences(traffic.steps.filter(({ service }) => names.includes(service))),
+      steps: withOccurrences(steps),
       exchanges: traffic.exchanges.all.filter(
         ({ service, atMs }) =>
           names.includes(service) && atMs >= (traffic.readyMs.get(service) ?? Infinity),

@@ -3,7 +3,6 @@ import { getOrInsert, maxOf } from '../../../base/collections.js';
 import { decideOn, type Decision } from '../../../base/decision.js';
 import { plain } from '../../../base/one-line.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
-import { parsePositiveDuration } from '../../../base/units.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import {
@@ -26,6 +25,7 @@ import { longestExpiryMs } from './expiry.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import { QUICK_MS, type Goal } from './goal.js';
 import type { Miss } from './injection.js';
+import { killGaps } from './kill-gaps.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
 import { pointText } from './point-text.js';
 import { mixedPublishes, unwokenRelays } from './publish-sites.js';
@@ -138,7 +138,7 @@ export class Coverage {
       ...this.#failingHandlers(),
       ...streamedResponses(this.#baseline),
       ...repliesInParts(this.#baseline),
-      ...this.#betweenKills(),
+      ...killGaps(this.#results),
       ...unansweredDeliveries(this.#baseline),
       ...this.#services.flatMap(unusedSources),
       ...this.#services.flatMap(advisoryHandlers),
@@ -229,28 +229,6 @@ export class Coverage {
       ),
       ...exchangesLeftOut(this.#baseline!),
     ];
-  }
-
-  /** Two writes that are closer together can both lie between two kills. */
-  #betweenKills(): string[] {
-    const kills = this.#results.filter(
-      ({ trial, goal }) =>
-        trial.point?.fault === 'randomKill' && trial.outcome === 'passed' && goal!.handler,
-    );
-    const gaps = [...groupBy(kills, ({ goal }) => handlerKey(goal!)).values()].map((own) => {
-      const delaysMs = own.map(({ trial }) =>
-        parsePositiveDuration('delay', trial.point!.delay ?? '1ms'),
-      );
-      const all = [...delaysMs, maxOf(own.map(({ goal }) => goal!.handler!.lengthMs))];
-      const gapsMs = all.sort((one, other) => one - other).map((ms, at) => ms - (all[at - 1] ?? 0));
-      return { ms: maxOf(gapsMs), of: own[0]!.goal!.handler!.of };
-    });
-    const [widest] = gaps.sort((one, other) => other.ms - one.ms);
-    if (widest === undefined) return [];
-    const where = gaps.some(({ of }) => of !== widest.of)
-      ? ` (${plain(widest.of)}; less elsewhere)`
-      : '';
-    return [`a kill between writes less than ${duration(Math.ceil(widest.ms))} apart${where}`];
   }
 
   #servicesWithoutFault(): string[] {
@@ -383,9 +361,10 @@ export class Coverage {
       passed.flatMap(({ trial, goal }) => (trial.recoveryMs === null ? [] : goal)),
     );
     const idle = passed.filter(({ goal }) => !followed.has(goal));
-    return idle.length === 0
-      ? []
-      : [`new work after the fault at ${counted(idle.length, 'point')}`];
+    if (idle.length === 0) return [];
+    const first = pointText(idle[0]!.trial.point!);
+    const others = idle.length === 1 ? '' : ` and ${counted(idle.length - 1, 'other point')}`;
+    return [`new work after ${first}${others}`];
   }
 }
 
@@ -412,10 +391,4 @@ function excusesOf(excused: readonly Result[]): string[] {
         : [],
     ),
   ];
-}
-
-/** The same for the goals whose delays count from the same moment of the same handler. */
-function handlerKey({ points: [point], handler }: Goal): string {
-  const { service, stream, consumer, subject, at, hold, sameInstance } = point!;
-  return JSON.stringify([service, stream, consumer, subject, at, hold, sameInstance, handler!.of]);
 }

@@ -45,7 +45,7 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   const number = maxOf(
     firsts.map((step) => numberOf(step) ?? 0).filter((each) => each < baseline.sentByTest),
   );
-  // A message that another service or a mapping has passed on has no number, so its place has to do.
+  // A message that another service has passed on has no number, so its place has to do.
   const inputs = inputsIn(service.steps);
   const places = firsts.flatMap((step) =>
     numberOf(step) === undefined ? inputs.indexOf(step) + 1 : [],
@@ -228,7 +228,9 @@ export function idleBefore(
   { services, sends }: Baseline,
 ): Point {
   const numberOf = numbersOf(services, sends);
-  const { length: nth } = inputsIn(steps).filter((step) => (numberOf(step) ?? Infinity) < number);
+  const { length: nth } = inputsIn(steps).filter(
+    (step) => (step.sentAs ?? numberOf(step) ?? Infinity) < number,
+  );
   return nth > 0
     ? { service: name, nth, at: 'idle', hold: number }
     : { service: name, nth: instances, at: 'ready', hold: number + 1 };

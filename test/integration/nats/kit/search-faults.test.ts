@@ -10,6 +10,7 @@ import {
   type SearchReport,
   type ServiceFault,
 } from '../../../../src/index.js';
+import { observeBaseline } from '../../../../src/kit/service/search/baseline.js';
 import type { Proof } from '../../../../src/kit/service/search/injection.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { Searches } from '../../../support/nats/searches.js';
@@ -391,6 +392,22 @@ onServers('the faults of the search', () => {
       expect(lines.join('\n')).toMatch(/ready 2\) .* worked again/);
       expect(verdict).toBe('ok');
     });
+
+    it("knows the test's messages from earlier ones and from duplicates", () =>
+      withNats(async ({ nats }) => {
+        const jobs = await nats.stream(JOBS);
+        const publish = (...ids: string[]): Promise<void> =>
+          jobs.publish(ids.map((id) => ({ subject: 'jobs.a', body: id, id })));
+        await nats.stream({ name: 'RESULTS', subjects: ['results'] });
+        await publish('a');
+        const env = { MISTAKE: '', BOOKS: `${nats.dir}/books`, CONSUMER: '{}' };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await publish('b', 'b', 'c');
+        await nats.settled();
+        const { services } = await observeBaseline(nats);
+        const acks = services[0]!.steps.filter(({ kind }) => kind === 'ack');
+        expect(acks.map(({ sentAs }) => sentAs)).toEqual([0, 1, 3]);
+      }, searches.onOneServer()));
 
     it('each consumer meets a partition, and what got no message is named', async () => {
       const test: SearchedTest = async ({ nats }) => {

@@ -17,8 +17,6 @@ export interface Shutdown extends Ending {
   /** How many messages were sent to it before the process ended, and how many more were due. */
   readonly sent: number;
   readonly lacking: number;
-  /** How many went elsewhere, with no sign that they were passed on to it in time. */
-  readonly astray: number;
   /** The longest time without a message for one of its consumers or subscriptions, while the test had some. */
   readonly gapMs: number;
   /** Whether it received none, and has siblings that can have taken them. */
@@ -44,12 +42,12 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
     down.abort();
     return Promise.resolve();
   });
-  const counts = { sent: 0, lacking: 0, astray: 0, gapMs: 0 };
+  const counts = { sent: 0, lacking: 0, gapMs: 0 };
   const isDirect = inputsIn(parts.traffic.steps).some(
     (step) => step.service === service.name && parts.traffic.sends.includes(step.subject),
   );
   const isOnlyService = on.services.every(({ group }) => group === service.group);
-  /** Those of the messages that went astray which may have reached it after all. */
+  /** The messages that went elsewhere, and may have been passed on to it. */
   let unsure = 0;
   const send = async (): Promise<void> => {
     const atMs = Date.now();
@@ -67,7 +65,7 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
       const isOwn = sources.some((fits) => fits(sent.destination));
       // A request has no stream that would tell whose it is.
       const isSure = sent.destination === null ? isOwn && isOnlyService : isOwn || isDirect;
-      counts[isSure && isOwn ? 'sent' : 'astray']++;
+      counts.sent += Number(isSure && isOwn);
       unsure += Number(!isSure);
       for (const each of latest) if (each.fits(sent.destination)) each.atMs = Date.now();
     }
@@ -79,8 +77,7 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
   const hasReceived = inputsIn(during).some((step) => step.service === service.name);
   const isStoredForIt = ({ kind, stream, subject }: Step): boolean =>
     kind === 'publishAck' && sources.some((fits) => fits({ stream: stream!, subject }));
-  if (hasReceived || during.some(isStoredForIt))
-    [counts.sent, counts.astray] = [counts.sent + unsure, counts.astray - unsure];
+  if (hasReceived || during.some(isStoredForIt)) counts.sent += unsure;
   const mayBePassedBy = !hasReceived && siblingsOf(service, on.services).length > 0;
   return { ...ended, ...counts, mayBePassedBy };
 }
@@ -91,7 +88,7 @@ export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Pr
  */
 export function metMessages(
   proof: Proof,
-  { sent, lacking, astray, gapMs, mayBePassedBy }: Shutdown,
+  { sent, lacking, gapMs, mayBePassedBy }: Shutdown,
   group: string,
 ): Proof {
   const during = `a message that arrives during the shutdown of ${group}`;
@@ -99,7 +96,7 @@ export function metMessages(
   const between = `a message in each step of the shutdown of ${group} (they came up to ${duration(gapMs)} apart)`;
   const untested = [
     ...(sent > 0 && gapMs >= NAMED_FROM_MS ? [between] : []),
-    ...(sent === 0 && lacking + astray > 0 ? [during] : []),
+    ...(sent === 0 ? [during] : []),
     ...(sent > 0 && lacking > 0 ? [late] : []),
     ...(sent > 0 && mayBePassedBy
       ? [`${during} (it got none, perhaps because another instance did)`]

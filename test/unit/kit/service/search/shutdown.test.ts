@@ -28,7 +28,7 @@ it.each([
 ])(
   'a shutdown met %i messages, lacked %i, and had a gap of %i ms',
   (sent, lacking, gapMs, texts) => {
-    const shutdown = { sent, lacking, astray: 1, gapMs } as never;
+    const shutdown = { sent, lacking, gapMs } as never;
     expect(metMessages(proved('it ended'), shutdown, 'shop').notTested).toEqual(texts);
   },
 );

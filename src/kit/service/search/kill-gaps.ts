@@ -1,0 +1,36 @@
+/** Two writes of a handler can both lie between two of its random kills. A pass says how far apart those were. */
+import { maxOf } from '../../../base/collections.js';
+import { plain } from '../../../base/one-line.js';
+import { duration } from '../../../base/text.js';
+import { parsePositiveDuration } from '../../../base/units.js';
+import type { Goal } from './goal.js';
+import type { Trial } from './report.js';
+import { groupBy } from './sites.js';
+
+export function killGaps(
+  results: readonly { readonly trial: Trial; readonly goal: Goal | null }[],
+): string[] {
+  const kills = results.flatMap(({ trial: { point, outcome }, goal }) => {
+    if (point?.fault !== 'randomKill' || outcome !== 'passed') return [];
+    if (goal?.handler === undefined || goal.isForBacklog === true) return [];
+    const delayMs = parsePositiveDuration('delay', point.delay ?? '1ms');
+    return { ...goal.handler, key: handlerKey(goal), delayMs };
+  });
+  const gaps = Array.from(groupBy(kills, ({ key }) => key).values(), (own) => {
+    const all = [...own.map(({ delayMs }) => delayMs), maxOf(own.map(({ lengthMs }) => lengthMs))];
+    const gapsMs = all.sort((one, other) => one - other).map((ms, at) => ms - (all[at - 1] ?? 0));
+    return { ms: maxOf(gapsMs), of: own[0]!.of };
+  });
+  const [widest] = gaps.sort((one, other) => other.ms - one.ms);
+  if (widest === undefined) return [];
+  const where = gaps.some(({ of }) => of !== widest.of)
+    ? ` (the widest gap, in the handler of ${plain(widest.of)})`
+    : '';
+  return [`a kill between writes less than ${duration(Math.ceil(widest.ms))} apart${where}`];
+}
+
+/** The same for the goals whose delays count from the same moment of the same handler. */
+function handlerKey({ points: [point], handler }: Goal): string {
+  const { service, stream, consumer, subject, at, hold, sameInstance } = point!;
+  return JSON.stringify([service, stream, consumer, subject, at, hold, sameInstance, handler!.of]);
+}
