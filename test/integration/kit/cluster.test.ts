@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
-import { LockstepError, type ErrorCode } from '../../../../src/base/errors.js';
-import type { ClusterOptions } from '../../../../src/kit/cluster/cluster-options.js';
-import { startCluster, type Cluster } from '../../../../src/kit/cluster/cluster.js';
-import type { Scenario } from '../../../../src/scenario/schema.js';
-import { FAULT_KINDS } from '../../../../src/scenario/faults/catalog.js';
-import { simDriver } from '../../../../src/drivers/sim/driver.js';
+import { LockstepError, type ErrorCode } from '../../../src/base/errors.js';
+import type { ClusterOptions } from '../../../src/kit/cluster/cluster-options.js';
+import { startCluster, type Cluster } from '../../../src/kit/cluster/cluster.js';
+import type { Scenario } from '../../../src/scenario/schema.js';
+import { FAULT_KINDS } from '../../../src/scenario/faults/catalog.js';
+import { simDriver } from '../../../src/drivers/sim/driver.js';
 
 const GAP = { synthetic: { messages: 2_000, size: 64, gaps: [{ after: 1_000, count: 25_000 }] } };
 /** Comes in half a second: what is injected at once falls before its end. */

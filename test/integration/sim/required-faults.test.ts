@@ -1,6 +1,6 @@
 /** Faults that cannot, or do not, happen while a run goes on: it is never held. */
 import { describe, expect, it } from 'vitest';
-import { planOf, playOnSim } from '../../../support/sim/runs.js';
+import { planOf, playOnSim } from '../../support/sim/runs.js';
 
 const LOAD = { synthetic: { messages: 2_000, size: 32, rate: 4_000 } };
 

@@ -1,8 +1,8 @@
 /** Faults and moments that only a simulation has, in scenarios: they strike where they say. */
 import { describe, expect, it } from 'vitest';
-import { MOMENT_NAMES } from '../../../../src/scenario/faults/failpoints.js';
-import { threadsDriver } from '../../../../src/drivers/threads/driver.js';
-import { planOf, playOnSim, type Played } from '../../../support/sim/runs.js';
+import { MOMENT_NAMES } from '../../../src/scenario/faults/failpoints.js';
+import { threadsDriver } from '../../../src/drivers/threads/driver.js';
+import { planOf, playOnSim, type Played } from '../../support/sim/runs.js';
 
 const ORIGIN = {
   synthetic: { messages: 400, size: 32, rate: 1_000, gaps: [{ after: 100, count: 300 }] },
