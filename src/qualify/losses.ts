@@ -74,6 +74,8 @@ export class Losses {
 
   /** For each entry of a mirror: until when no replica was seen to have come to it. 0: not known. */
   readonly #awaitedMs: readonly number[];
+  /** For each entry: until when it or an earlier one has to stay. */
+  readonly #anyKeptUntilMs: readonly number[];
 
   /** @param entries  in rising order of sequence */
   constructor(entries: readonly Placed[], history: History, copies: readonly Copy[]) {
@@ -100,6 +102,10 @@ export class Losses {
     this.#isOvertaken = overtaken(seqs, history, copies);
     const passedMs = history.origin === null ? [] : passedAt(seqs, history.watched.sightings);
     this.#awaitedMs = passedMs.map((atMs) => (atMs === Infinity ? 0 : atMs - SEEN_WITHIN_MS));
+    let latestMs = -Infinity;
+    this.#anyKeptUntilMs = seqs.map(
+      (_, at) => (latestMs = Math.max(latestMs, this.#keptUntilMs(at))),
+    );
   }
 
   readonly removedMs = (seq: number): number => {
@@ -169,18 +175,25 @@ export class Losses {
     return gap;
   }
 
-  /** How many messages a report lacks, from just below its range up to that sequence. */
+  /** How many messages a report lacks, up to that sequence. */
   #lacking({ first, last, messages, atMs }: Sighting, upTo: number): number {
     const { from, to } = windowOf(this.#seqs, {
       first: messages === 0 ? last + 1 : first,
       last: upTo,
     });
-    const isKept = (at: number): boolean =>
-      this.removedMs(this.#seqs[at]!) > atMs && this.#isOvertaken[at] !== true;
-    let start = from;
-    while (start > 0 && isKept(start - 1)) start--;
-    const window = { from: start, to };
-    return messages >= to - start ? 0 : Math.max(0, this.#required(window, atMs) - messages);
+    let below = 0;
+    for (let at = from - 1; (this.#anyKeptUntilMs[at] ?? -Infinity) > atMs; at--)
+      if (this.#keptUntilMs(at) > atMs) below++;
+    const within = messages >= to - from ? 0 : this.#required({ from, to }, atMs) - messages;
+    return below + Math.max(0, within);
+  }
+
+  /** Until when every copy that has come to an entry has to hold it. */
+  #keptUntilMs(at: number): number {
+    const { seq, message } = this.#entries[at]!;
+    if (this.#isOvertaken[at] === true) return -Infinity;
+    const livesMs = message === null ? (this.#markersUntilMs.get(seq) ?? -Infinity) : Infinity;
+    return Math.min(livesMs, this.removedMs(seq));
   }
 
   #shortfall(own: readonly Sighting[], fates: Fates['fates']): Fates['shortfall'] {

@@ -66,11 +66,13 @@ class Deletes implements Client {
   readonly #removals: Removal[] = [];
   /** The sequences that a delete did not find, while no fault could give it to a wrong leader. */
   readonly #unfound = new Set<number>();
+  /** Those of them that a reading had shown, and that a later delete has found. */
+  readonly #foundLater = new Set<number>();
   /** The messages that the stream held at its first reading. Null until then. */
   #read: Seen['held'] | null = null;
   /** The steps that have succeeded after the faults. Each purges the next subject. */
   #rounds = 0;
-  /** A purge beyond this sequence would hide how the delete of an old message went. */
+  /** A purge beyond this sequence would hide how the removal of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
   /** After the faults: the request that has failed. A new one would find nothing left to remove. */
@@ -118,11 +120,13 @@ class Deletes implements Client {
       'a confirmed delete or purge',
       (seq, message) => this.goneMs(seq, message) < Infinity,
     );
-    const kept = [...this.#unfound].filter((seq) => copies.every(({ held }) => held.has(seq)));
+    const kept = [...this.#unfound].filter(
+      (seq) => this.#foundLater.has(seq) || copies.every(({ held }) => held.has(seq)),
+    );
     return [
       ...(revived.length > 0 ? revived : this.#diverged(copies)),
       ...proven('misreported', 'deletes', copies.length > 0 ? kept : [], (seq, amount) => {
-        return `it holds ${counted(amount, 'message')} that a delete did not find, the first is ${grouped(seq)}`;
+        return `it held ${counted(amount, 'message')} that a delete did not find, the first is ${grouped(seq)}`;
       }),
     ];
   }
@@ -231,7 +235,7 @@ class Deletes implements Client {
       this.#read === null ? [] : kept().filter(({ seq }) => seq! <= last);
     const oldest = upTo(Math.min(this.#oldestDeleted, this.#oldestPurged));
     if (oldest.length > PURGED_AT_END) this.#spared ??= subjectOf(oldest[0]!);
-    await this.#untilAnswered(() => this.#purge((oldest[PURGED_AT_END] ?? known[0]!).seq!, null));
+    await this.#purgeBelow((oldest[PURGED_AT_END] ?? known[0]!).seq!, null);
     const bySubject = new Map<string | null, Published[]>();
     for (const each of upTo(this.#oldestDeleted))
       getOrInsert(bySubject, subjectOf(each), () => []).push(each);
@@ -241,7 +245,16 @@ class Deletes implements Client {
     const own = turns[this.#rounds % turns.length] ?? [];
     this.#oldestPurged = Math.min(this.#oldestPurged, own[0]?.seq ?? Infinity);
     const subject = subjectOf(own[0] ?? known[this.#rounds % known.length]!);
-    await this.#untilAnswered(() => this.#purge((own[PURGED_AT_END] ?? known[0]!).seq!, subject));
+    await this.#purgeBelow((own[PURGED_AT_END] ?? known[0]!).seq!, subject);
+  }
+
+  /** If that sequence goes too, no later purge may cover it, so that the next reading judges it. */
+  async #purgeBelow(seq: number, subject: string | null): Promise<void> {
+    const { admin, stream } = this.#context;
+    const wasHeld = (await admin.messageAt(stream, seq)) !== null;
+    await this.#untilAnswered(() => this.#purge(seq, subject));
+    if (wasHeld && (await admin.messageAt(stream, seq)) === null)
+      this.#oldestDeleted = Math.min(this.#oldestDeleted, seq);
   }
 
   /** Deletes or erases a message from before the end of the faults, once a reading has shown it. */
@@ -275,7 +288,10 @@ class Deletes implements Client {
       if (!this.#mayDiffer(message)) this.#removals.splice(this.#removals.indexOf(removal), 1);
       this.#unfound.add(seq);
     }
-    return removal.confirmedMs !== undefined;
+    const isFound = removal.confirmedMs !== undefined;
+    if (isFound && this.#unfound.has(seq) && this.#read?.has(seq) === true)
+      this.#foundLater.add(seq);
+    return isFound;
   }
 
   async #purge(seq: number, subject: string | null): Promise<void> {

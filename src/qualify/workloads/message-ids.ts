@@ -128,6 +128,9 @@ class MessageIds implements Client {
     const [first, second] = await Promise.all([this.#publish(id), this.#publish(id)]);
     id.attempts.push(first.message, second.message);
     for (const { duplicateOf } of [first, second]) if (duplicateOf) id.named.add(duplicateOf);
+    if (first.failure === null) return null;
+    if (second.duplicateOf === 0) id.unnamed = second.message;
+    this.#unanswered = id;
     return first.failure;
   }
 

@@ -118,8 +118,21 @@ class Rollups implements Client {
     getOrInsert(this.#rollups, subject, () => []).push(message);
     if (failure === null) this.confirmed++;
     else this.#failed++;
-    if (isOld) this.#old = [...this.#old!.slice(1), ...(failure === null ? [] : [old])];
+    if (isOld) {
+      const isOpen = failure !== null && !(await this.#isEmptied(old));
+      this.#old = [...this.#old!.slice(1), ...(isOpen ? [old] : [])];
+    }
     return failure;
+  }
+
+  /** Whether a failed rollup seems to have removed the messages of its subject. Another one would hide that. */
+  async #isEmptied(subject: string): Promise<boolean> {
+    const { admin, stream, configs } = this.#context;
+    if (hasLimits(configs())) return false;
+    return await admin.lastMessage(stream, subject).then(
+      (last) => last === null,
+      () => false,
+    );
   }
 
   /** Returns their subjects; null: one was not acknowledged. */

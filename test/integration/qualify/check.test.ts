@@ -429,6 +429,12 @@ describe('a later repair hides nothing', () => {
     expect(textsOf(checked)).toEqual(['n1 lacks 1 acknowledged message: 2', ...texts]);
   });
 
+  it('nor does a deleted message among the oldest ones', () => {
+    const releasedMs = (seq: number): number => (seq === 3 ? 0 : Infinity);
+    const checked = check(published, end, { watched: reports(lasting, 4, 7), releasedMs });
+    expect(textsOf(checked)).toEqual(['n1 lacked 2 messages for 3 s']);
+  });
+
   it('nor does a replica that stands still', () => {
     const watch = new StreamWatch({ name: 'S' } as WatchOptions);
     using now = vi.spyOn(Date, 'now');

@@ -179,6 +179,11 @@ export class Model {
       this.#has('deletes only new messages')
     )
       return Promise.resolve(true);
+    const isCold = this.#overSeq < Infinity && seq < this.#overSeq - 30 && this.#refusals === 0;
+    if (isCold && this.#has('finds an old message only at the second attempt')) {
+      this.#refusals++;
+      return Promise.resolve(false);
+    }
     if (this.isLossy && this.#has('deletes what it does not find'))
       return this.#ask(() => this.messages.delete(seq)).then(() => false);
     return this.#ask(
@@ -199,6 +204,13 @@ export class Model {
       for (const { seq, subject } of this.messages.values())
         if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
           this.messages.delete(seq);
+      if (
+        this.#overSeq < Infinity &&
+        length > 1 &&
+        !this.isDamaged &&
+        this.#has(`once purges one more of ${kind}`)
+      )
+        this.messages.delete(below);
       if (this.#has('refuses a purge that it has done'))
         throw new LockstepError('originRefused', 'the purge failed', { apiError: 10_110 });
     });
