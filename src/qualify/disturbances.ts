@@ -94,6 +94,16 @@ export class Disturbances {
     if (exit !== undefined) exit.untilMs = atMs;
   }
 
+  /** Whether a server cannot have answered between these times. */
+  isDown(server: string, fromMs: number, untilMs: number): boolean {
+    return this.#exits.some(
+      (exit) =>
+        exit.server === server &&
+        exit.fromMs + EXIT_SLACK_MS < fromMs &&
+        untilMs + EXIT_SLACK_MS < exit.untilMs,
+    );
+  }
+
   /** The exits by `untilMs` of servers from which what arrived at `fromMs` can have come. */
   exitsBetween(fromMs: number, untilMs: number): Exit[] {
     return this.#exits.filter((exit) => {

@@ -4,8 +4,10 @@
  */
 import { maxOf, minOf } from '../base/collections.js';
 import { duration } from '../base/text.js';
+import { hasSources } from './config.js';
 import type { Span } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Due, type Duty, type RemovedMs } from './duties.js';
+import type { Sighting } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { partsOf, type Obstacle } from './symptoms.js';
 
@@ -34,7 +36,31 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const stuck = stalled(duties.copying);
   // A report comes after the delivery, so it is dated back.
   const consumers = duties.consumers(stuck.length === 0 ? null : rules.limitMs / 2);
-  return [...load, ...stuck, ...stalled([...duties.workloads, ...consumers, ...duties.updates])];
+  const others = stalled([...duties.workloads, ...consumers, ...duties.updates]);
+  return [...load, ...stuck, ...others, ...lateFollowers(stream, rules)];
+}
+
+/** A copy is checked after its origins, so a stall of its followers after the faults may be over by then. */
+function lateFollowers({ origin, config, watch }: TestedStream, rules: PauseRules): Obstacle[] {
+  if (origin === null) return [];
+  const all = [...watch.sightings.values()].flat();
+  const stillMsOf = ({ last, messages, atMs, untilMs = atMs, left }: Sighting): number => {
+    if (left !== undefined || untilMs - Math.max(atMs, rules.overMs) <= rules.limitMs) return 0;
+    // The leader of a mirror may only have skipped sequences.
+    const ahead = all.filter(
+      (each) => each.last > last && (hasSources(config) || each.messages > messages),
+    );
+    const dueMs = minOf([untilMs, ...ahead.map((each) => each.atMs)]);
+    return lengthMs(Math.max(atMs, rules.overMs, dueMs), untilMs, rules);
+  };
+  return [...watch.sightings].flatMap(([server, own]): Obstacle[] => {
+    const ms = maxOf([0, ...own.slice(0, -1).map(stillMsOf)]);
+    if (ms <= rules.limitMs) return [];
+    const text = `for ${duration(ms)} after the faults its copy on ${server} did not follow`;
+    return [
+      { symptom: 'behind', parts: ['pauses'], amount: Math.ceil(ms / 1_000), isFinal: true, text },
+    ];
+  });
 }
 
 function stallOf(duty: Duty, rules: PauseRules): Obstacle[] {

@@ -1,5 +1,4 @@
 /** Reads the messages of a stream from one server, and tells what the reading has shown. */
-import { maxOf } from '../base/collections.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
 import { messagesOf } from '../nats/jetstream/batches.js';
@@ -58,12 +57,11 @@ export function seenIn(
   const seqOf = (message: Published): number | null =>
     message.seq ?? found.get(message) ?? places.seqOf(message);
   const isAcknowledged = (seq: number): boolean => ledger.acknowledged.has(seq);
-  const passedMs = (seqs: readonly number[]): number[] => {
-    const all = Array.from(watch.sightings.values(), (own) =>
+  const passedMs = (seqs: readonly number[]): [string, number[]][] =>
+    Array.from(watch.sightings, ([server, own]) => [
+      server,
       goneAt(seqs, own).map((atMs) => Math.min(atMs, own.at(-1)?.left?.atMs ?? Infinity)),
-    );
-    return seqs.map((_, at) => (all.length === 0 ? Infinity : maxOf(all.map((own) => own[at]!))));
-  };
+    ]);
   return {
     copies,
     held: fullest.held,

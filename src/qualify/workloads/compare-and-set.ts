@@ -72,6 +72,12 @@ class CompareAndSet implements Client {
     const refused = stored.filter(({ isRefused }) => isRefused);
     const byRevision = stored.toSorted((one, other) => one.expected - other.expected);
     const gonesMs = seen.passedMs(byRevision.map(({ expected }) => expected));
+    const wasGone = ({ sentMs, acknowledgedMs = Infinity }: Published, at: number): boolean => {
+      const running = gonesMs.filter(
+        ([server]) => !this.#context.disturbances.isDown(server, sentMs, acknowledgedMs),
+      );
+      return running.length > 0 && running.every(([, timesMs]) => timesMs[at]! < sentMs);
+    };
     const markers = [...seen.markers].filter(
       ([seq, { subject }]) => this.#revisions.has(subject) && !seen.isAcknowledged(seq),
     );
@@ -83,7 +89,7 @@ class CompareAndSet implements Client {
     const outdated = byRevision.filter(
       (write, at) =>
         this.#outdated.has(write.message) ||
-        (write.expected > 0 && (gonesMs[at]! < write.message.sentMs || isMarked(write))),
+        (write.expected > 0 && (wasGone(write.message, at) || isMarked(write))),
     );
     const invented = stored.filter(
       ({ message, expected }) => expected === REVISION_UNUSED || this.#borrowed.has(message),

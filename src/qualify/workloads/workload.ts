@@ -116,8 +116,8 @@ export interface Seen {
   readonly isAcknowledged: (seq: number) => boolean;
   /** The earliest time at which a sequence can be gone, unless its subject got newer messages. */
   readonly expiredMs: (seq: number) => number;
-  /** When every copy had been seen to begin after each of these sequences, in rising order. Infinite: one has not. */
-  readonly passedMs: (seqs: readonly number[]) => number[];
+  /** When each copy had been seen to begin after each of these sequences, in rising order. Infinite: it has not. */
+  readonly passedMs: (seqs: readonly number[]) => [server: string, timesMs: number[]][];
   /** The delete markers that were read, by sequence, and when that was. */
   readonly markers: ReadonlyMap<number, { readonly subject: string; readonly readMs?: number }>;
   /** The earliest time at which it can be gone for any reason. */

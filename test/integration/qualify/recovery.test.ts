@@ -343,7 +343,7 @@ it.each([
     ...NOTHING,
     seqOf: ({ seq }) => seq,
     expiredMs: () => Infinity,
-    passedMs: (seqs) => seqs.map(() => passedMs),
+    passedMs: (seqs) => [['n1', seqs.map(() => passedMs)]],
     markers: new Map(ledger.messages.map(({ seq, subject }) => [seq! + 1, { subject, readMs }])),
   });
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
@@ -373,7 +373,7 @@ it.each([
   for (let left = 30; left > 0; left--) await client.load!.step();
   const found = await client.audit({
     ...NOTHING,
-    passedMs: (seqs) => seqs.map(() => Infinity),
+    passedMs: () => [],
     markers: new Map(),
   });
   expect(found.map(({ symptom }) => symptom).filter((each) => each === 'diverged')).toEqual(

@@ -70,3 +70,19 @@ it.each([
   const elections = [second * SECOND];
   expect(new Disturbances().mayHaveRecovered(30 * SECOND, 40 * SECOND, elections)).toBe(explains);
 });
+
+it.each([
+  ['n1', 30, 31, true],
+  ['n2', 30, 31, false],
+  ['n1', 10, 31, false],
+  ['n1', 30, 60, false],
+  ['n1', 30, Infinity, false],
+])(
+  'n1 is away from 10 s to 60 s, so %s is down from %i s to %d s: %s',
+  (server, from, until, is) => {
+    const disturbances = new Disturbances();
+    disturbances.exit('n1', 10_000);
+    disturbances.restart('n1', 60_000);
+    expect(disturbances.isDown(server, from * 1_000, until * 1_000)).toBe(is);
+  },
+);

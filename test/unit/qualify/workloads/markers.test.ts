@@ -13,7 +13,7 @@ import { NOTHING } from '../../../support/after-faults.js';
 const KEY = 's.lockstep-key1';
 const SEEN: Seen = {
   ...NOTHING,
-  passedMs: (seqs) => seqs.map(() => Infinity),
+  passedMs: () => [],
   markers: new Map([[5, { subject: KEY }]]),
 };
 
