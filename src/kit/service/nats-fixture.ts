@@ -100,6 +100,8 @@ export class NatsFixture implements AsyncDisposable {
   /** Holds the logs of the services, and `dir`; null: not created yet. */
   #folder: string | null = null;
   #armed: ArmedFault | null = null;
+  /** @internal */
+  onSettled = (): Promise<void> => Promise.resolve();
   #pacer: Pacer | null = null;
   /** Calls of `request` that are not over. */
   #requesting = 0;
@@ -291,7 +293,7 @@ export class NatsFixture implements AsyncDisposable {
       busyWith: () => this.#busyWith(),
       consumer: ({ stream, name }) => this.#stream(stream).consumer(name),
     };
-    return this.parts.waits.add('settled', settle(test, options));
+    return this.parts.waits.add('settled', settle(test, options).then(this.onSettled));
   }
 
   /**

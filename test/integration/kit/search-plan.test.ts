@@ -18,6 +18,8 @@ import type { Trial } from '../../../src/kit/service/search/report.js';
 import { sourcesMet } from '../../../src/kit/service/search/late-sources.js';
 import { missedConsumers } from '../../../src/kit/service/search/missed-consumers.js';
 import { goalsWith } from '../../../src/kit/service/search/goal.js';
+import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js';
+import { newInputsIn } from '../../../src/kit/service/search/paths.js';
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
 import { sourcesLeftOut } from '../../../src/kit/service/search/work-points.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
@@ -1457,4 +1459,42 @@ it('an outage that used up the only message of a service is tried without that',
   const run = { failure: null, proof: missed('noLaterWork', ''), trial: { elapsedMs: 1 } } as never;
   const faults = [attempts.next(), attempts.next(run), attempts.next(run)];
   expect(faults.map(({ value }) => value && (value.point.hold ?? 0))).toEqual([2, 0, undefined]);
+});
+
+describe('a new message follows a kill', () => {
+  const messages: Handled[] = work([20, 20], 'serial', () => 0);
+  const point = { fault: 'killBeforeAck', service: 'shop', stream: 'IN', nth: 3 } as const;
+
+  it.each([
+    ['is for another service', { ...baselineOf(messages.slice(0, 9)), sentByTest: 10 }],
+    ['is terminated', baselineOf(messages.with(9, { ...messages[9]!, end: 'term' }))],
+  ])("if the test's last one %s", (_, baseline) => {
+    expect(withHold(point, baseline).hold).toBe(9);
+  });
+
+  it.each([
+    ['a search', baselineOf(messages)],
+    [
+      'a search behind another service',
+      { ...baselineOf(messages), sends: messages.map(() => 'x') },
+    ],
+    ['a pinned test', null],
+  ])('in %s it waits for the earlier ones, unless the point needs it', (_, baseline) => {
+    expect([10, 3].map((number) => inputsBefore(point, number, baseline))).toEqual([3, 0]);
+  });
+
+  it('and is neither a redelivery nor a repeated request', () => {
+    const ask = { service: 'shop', kind: 'request', label: 'a', subject: 'a' } as const;
+    const reply = { ...ask, kind: 'reply' } as const;
+    const steps = [
+      deliveryOf(1),
+      { ...deliveryOf(1), attempt: 2 },
+      ask,
+      { ...reply, isLost: true },
+      ask,
+      reply,
+      ask,
+    ].map((step, atMs) => ({ isLost: false, ...step, atMs }));
+    expect(newInputsIn(steps).map(({ atMs }) => atMs)).toEqual([0, 2, 6]);
+  });
 });

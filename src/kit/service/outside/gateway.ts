@@ -2,6 +2,7 @@
  * Passes HTTP requests on to a service, as a load balancer does. Each request and each response is a
  * step of the service, like a NATS request and its reply.
  */
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import {
   Agent,
@@ -91,6 +92,7 @@ async function forward(
   const step = {
     ...stepOf(method, path, given.body),
     door,
+    requestId: randomUUID(),
     headersDigest: digestOf(asked.rawHeaders.join('\n')),
   };
   const length = given.body.length > 0 && asked.headers['content-length'] === undefined;

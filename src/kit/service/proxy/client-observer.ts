@@ -223,7 +223,7 @@ export class ClientObserver implements ConnectionObserver {
     const kind = reply === null ? 'message' : 'request';
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
     if (reply === null) return this.#pass(step, connection.isOpen);
-    const asked = { ...step, headersDigest: digestOf(headers) };
+    const asked = { ...step, headersDigest: digestOf(headers), requestId: digestOf(reply) };
     for (const each of [this.#received, this.#traffic.received]) setBounded(each, reply, asked);
     return this.receive(asked, connection);
   }

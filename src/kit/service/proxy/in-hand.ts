@@ -51,7 +51,7 @@ export class InHand {
   }
 
   find(step: Step): Unfinished | null {
-    return this.#sources.get(sourceKey(step))?.get(step.label) ?? null;
+    return this.#sources.get(sourceKey(step))?.get(handKey(step)) ?? null;
   }
 
   receive(step: Step, nowMs: number): void {
@@ -59,8 +59,8 @@ export class InHand {
     const own = getOrInsert(this.#sources, source, () => new Map());
     if (step.kind === 'delivery' || step.subscription === HTTP) this.#finishing.add(source);
     // A second delivery waits behind the others.
-    own.delete(step.label);
-    setBounded(own, step.label, { step, receivedMs: nowMs, beganMs: null, finishedMs: null });
+    own.delete(handKey(step));
+    setBounded(own, handKey(step), { step, receivedMs: nowMs, beganMs: null, finishedMs: null });
     this.#begin(own, nowMs);
   }
 
@@ -86,10 +86,10 @@ export class InHand {
     this.#finishing.add(source);
     const covered = withEarlier
       ? [...own.values()].filter((each) => each.step.seq! <= step.seq!)
-      : [own.get(step.label) ?? []].flat();
+      : withAbandoned(own.get(handKey(step)), own);
     for (const message of covered) {
       message.finishedMs = nowMs;
-      own.delete(message.step.label);
+      own.delete(handKey(message.step));
     }
     this.#begin(own, nowMs);
   }
@@ -108,6 +108,25 @@ export class InHand {
     oldest.beganMs = nowMs;
     this.#onWork(oldest.step);
   }
+}
+
+function handKey({ label, requestId = '' }: Step): string {
+  return `${label} ${requestId}`;
+}
+
+/** A NATS request may never get a reply, so that of its repetition finishes it too. */
+function withAbandoned(
+  message: Unfinished | undefined,
+  all: ReadonlyMap<string, Unfinished>,
+): Unfinished[] {
+  if (message === undefined) return [];
+  const { kind, subscription, label } = message.step;
+  const earlier = [];
+  for (const each of kind === 'request' && subscription !== HTTP ? all.values() : []) {
+    if (each === message) break;
+    if (each.step.label === label) earlier.push(each);
+  }
+  return [...earlier, message];
 }
 
 /** The same for the messages of one consumer or subscription. */

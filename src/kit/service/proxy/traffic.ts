@@ -49,6 +49,8 @@ export interface Step {
   readonly attempt?: number;
   /** Of a request: a digest of its headers, which may be all that tells it from another. */
   readonly headersDigest?: string;
+  /** Of a request and its reply: tells it from equal requests that are open too. */
+  readonly requestId?: string;
   /** Of a request and its reply in the trial without a fault: which of the equal requests it is, from 1. */
   readonly occurrence?: number;
   /** In that trial: the number of the test's message, if a stream has stored it for `publish()`; 0: before the first service. */

@@ -5,7 +5,7 @@ import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes, poll } from '../../../io/waits.js';
 import type { Unfinished } from '../proxy/in-hand.js';
-import type { Step, TimedStep } from '../proxy/traffic.js';
+import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import type { Destination, Position } from '../test-parts.js';
 import { leaveAlone, shareTheRest } from './alone.js';
@@ -24,6 +24,7 @@ import {
 } from './faults.js';
 import { Gate } from './gate.js';
 import { Help } from './help.js';
+import { inputsBefore } from './holds.js';
 import { IdleWait } from './idle-wait.js';
 import { untilFetched } from './idleness.js';
 import {
@@ -44,6 +45,7 @@ import { watchedIn } from './watched.js';
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
 const FOR_THE_REDELIVERY = { withinMs: 5_000, everyMs: 20 };
+const FOR_EARLIER_INPUTS = { withinMs: 10_000, everyMs: 20 };
 const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 /** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
@@ -79,6 +81,7 @@ export class ArmedFault {
   readonly #lag: LagMeter | null;
   #state: 'armed' | 'injecting' | 'alone' | 'over' = 'armed';
   #injection: Promise<void> = Promise.resolve();
+  #earlierInputs: Promise<void> | null = null;
   #span = { fromMs: 0, toMs: 0 };
   #hit: Hit | null = null;
   #proof: (() => Proof) | null = null;
@@ -262,7 +265,7 @@ export class ArmedFault {
     const isHeld = hold !== 0 && (position === 'last' || number >= (hold ?? Infinity));
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
     if (isHeld && (this.#trigger.kind !== 'test' || isAtRest(this.#point)))
-      await this.#untilPoint(watched);
+      await this.#untilPoint(watched, number);
     // Any other message is sent during the fault.
     if (isHeld || (position === 'single' && hold === undefined)) {
       await this.#gate.pass(
@@ -394,11 +397,25 @@ export class ArmedFault {
   }
 
   /** The point of a slow reader has yet to come while its consumers have messages for it. */
-  async #untilPoint(watched: readonly Service[]): Promise<void> {
+  async #untilPoint(watched: readonly Service[], number: number): Promise<void> {
+    await (this.#earlierInputs ??= this.#untilReceived(watched, number));
     await this.#trigger.untilIdle(watched, IDLE_MS);
     if (this.#trigger.kind !== 'idle' || this.isReached) return;
     await untilFetched(watched, this.#target.parts, () => this.isReached);
     await this.#trigger.untilIdle(watched, IDLE_MS);
+  }
+
+  /** A service that starts slowly, polls, or waits for another one is silent, and yet has earlier messages to come. */
+  async #untilReceived(watched: readonly Service[], number: number): Promise<void> {
+    const { traffic, signal } = this.#target.parts;
+    const needed = inputsBefore(this.#point, number, this.#expected);
+    const names = watched.map(({ name }) => name);
+    const hasAll = (): boolean =>
+      inputsIn(traffic.steps).filter(({ service }) => names.includes(service)).length >= needed;
+    await poll(
+      FOR_EARLIER_INPUTS,
+      () => this.isReached || signal.aborted || traffic.isOpaque || hasAll(),
+    );
   }
 
   /** Waits for the point's delay. Returns the message of the step, if the service has to finish it. */

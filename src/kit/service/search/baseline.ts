@@ -2,7 +2,7 @@
 import { defined, maxOf, minOf } from '../../../base/collections.js';
 import { numberOf, objectOf } from '../../../base/json.js';
 import { isReplicated } from '../../../nats/jetstream/descriptions.js';
-import { isDurable, listConsumers } from '../../../testbed/client.js';
+import { isDurable } from '../../../testbed/client.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { isAdvisory } from '../proxy/subjects.js';
@@ -13,6 +13,7 @@ import { siblingsOf } from './injection.js';
 import { withOccurrences } from './paths.js';
 import { silentSourcesOf } from './silent-sources.js';
 import type { KnownStream, Source } from './sites.js';
+import type { Stock } from './stock.js';
 import { getsIds } from './time-limits.js';
 
 /** A service with all its instances. */
@@ -29,6 +30,8 @@ export interface KnownService {
   readonly isFunction?: boolean;
   /** Whether it was ready only after another service had begun to work. */
   readonly isLate?: boolean;
+  /** Whether one of its instances was ready only after another had finished a message. */
+  readonly hasSuccessor?: boolean;
   /** How many messages the test had sent when it was ready. Default 0. */
   readonly sentBefore?: number;
   /** By `STREAM.name`: how long the server keeps each of its consumers without a reader. */
@@ -79,13 +82,13 @@ export function servesOnlyHttp({ isUnconnected, steps }: KnownService): boolean 
 }
 
 /** @internal */
-export async function observeBaseline({
-  parts: { client, traffic, faults, servers },
-  services: instances,
-  outside,
-}: NatsFixture): Promise<Baseline> {
+export async function observeBaseline(
+  { parts: { traffic, faults, servers }, services: instances, outside }: NatsFixture,
+  stock: Stock,
+): Promise<Baseline> {
   const elapsedMs = Date.now() - faults.zeroMs;
-  const consumers = await client.requestWithRetries(listConsumers);
+  await stock.update();
+  const { consumers } = stock;
   // A service may delete its consumer when it stops. One without acks was for a single look.
   const created = traffic.createdConsumers.filter(
     ({ info }) => objectOf(info['config'])['ack_policy'] !== 'none',
@@ -113,6 +116,11 @@ export async function observeBaseline({
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
       isLate: traffic.steps.some(({ service, atMs }) => !names.includes(service) && atMs < readyMs),
+      hasSuccessor: steps.some(
+        ({ service, handling, atMs }) =>
+          handling !== undefined &&
+          names.some((each) => each !== service && atMs < (traffic.readyMs.get(each) ?? 0)),
+      ),
       sentBefore: minOf(names.map((each) => traffic.sentAtReady.get(each) ?? traffic.sentByTest)),
       expiriesMs: new Map(
         [...consumers, ...created]
@@ -123,9 +131,7 @@ export async function observeBaseline({
       advisories: [...new Set(patterns.filter(isAdvisory))],
     };
   });
-  const names = await client.requestWithRetries((admin) => admin.streamNames());
-  const streams = names.map(async (name) => {
-    const info = await client.requestWithRetries((admin) => admin.streamInfo(name));
+  const streams = Array.from(stock.streams, ([name, info]) => {
     const config = objectOf(info['config']);
     const { subjects = [] } = config as { subjects?: string[] };
     const own = consumers.filter(({ stream }) => stream === name);
@@ -153,7 +159,7 @@ export async function observeBaseline({
     servers: servers.length,
     dependencies: outside.dependencies.map(({ name }) => name),
     bypassed: outside.dependencies.flatMap(({ name, isBypassed }) => (isBypassed ? name : [])),
-    streams: await Promise.all(streams),
+    streams,
     slowestHandlerMs: maxOf([0, ...handlersMs]),
     isCut: steps.length >= STEPS_MAX,
   };

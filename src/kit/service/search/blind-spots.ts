@@ -43,6 +43,15 @@ export function otherInstances({ name, hasSiblings }: KnownService): string[] {
     : [];
 }
 
+/** Points count the frames of all instances, and most come early. */
+export function successors({ name, hasSuccessor = false }: KnownService): string[] {
+  return hasSuccessor
+    ? [
+        `each fault at the instance of ${name} that starts later (if it is another program, give it another name)`,
+      ]
+    : [];
+}
+
 /** Faults aim at the instance that has a message, so none meets a standby. */
 export function idleInstances({ name, instances, steps }: KnownService): string[] {
   const { size: working } = new Set(inputsIn(steps).map(({ service }) => service));

@@ -16,6 +16,7 @@ import {
   repliesInParts,
   shortWindows,
   streamedResponses,
+  successors,
   unansweredDeliveries,
   unusedSources,
 } from './blind-spots.js';
@@ -145,6 +146,7 @@ export class Coverage {
       ...this.#services.flatMap(missingProcess),
       ...this.#services.flatMap(otherInstances),
       ...this.#services.flatMap(idleInstances),
+      ...this.#services.flatMap(successors),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...unwokenRelays(this.#baseline),

@@ -2,11 +2,14 @@
 import { maxOf, minOf } from '../../../base/collections.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
-import type { FaultPoint } from './fault-point.js';
+import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { isOutage, triggerOf } from './faults.js';
 import { isTriggeredBy } from './frame-points.js';
+import { deliveryKey, pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
 import { isAt, isDurableIn, sitesIn } from './sites.js';
+
+const AT_AN_INPUT: readonly FaultTrigger[] = ['receive', 'work', 'ack', 'term'];
 
 /** Whether as much work as possible follows the fault. */
 export function holdsAllWork({ at, nth = 1, hold }: FaultPoint): boolean {
@@ -38,12 +41,42 @@ function nextLastOfAKind(point: FaultPoint, { services, streams, sends }: Baseli
   const service = services.find(({ name }) => name === point.service);
   if (service === undefined) return Infinity;
   const sites = sitesIn(inputsIn(service.steps), streams);
-  if (sites.length < 2) return Infinity;
+  // The last of a kind may be one that the service rejects.
+  const usual = sites.map((site) => pathsOf(site, service.steps)[0]!);
   const numberOf = numbersOf(services, sends);
   const struck = inputAt(point, service, streams);
   const own = (struck && numberOf(struck)) ?? Infinity;
-  const lasts = sites.map(({ steps }) => maxOf(steps.map((step) => numberOf(step) ?? 0)));
+  const lasts = [...sites, ...usual].map(({ steps }) =>
+    maxOf(steps.map((step) => numberOf(step) ?? 0)),
+  );
   return minOf(lasts.filter((last) => last > own));
+}
+
+/**
+ * How many messages the service has to receive before its point can come, if the test's message of this
+ * number is not among them. Otherwise 0.
+ *
+ * @param baseline  null: only the point's count tells
+ */
+export function inputsBefore(
+  point: FaultPoint,
+  number: number,
+  baseline: Pick<Baseline, 'services' | 'streams' | 'sends'> | null,
+): number {
+  const { nth = 1 } = point;
+  if (baseline === null) return nth < number && AT_AN_INPUT.includes(triggerOf(point)) ? nth : 0;
+  const { services, streams, sends } = baseline;
+  const service = services.find(({ name }) => name === point.service);
+  const struck = service && inputAt(point, service, streams);
+  if (struck === undefined) return 0;
+  const inputs = inputsIn(service!.steps);
+  const count = inputs.findIndex((step) => deliveryKey(step) === deliveryKey(struck)) + 1;
+  const numberOf = numbersOf(services, sends);
+  // Those of another service have no number, and are taken to follow the test's evenly.
+  const isSent = (step: TimedStep, at: number): boolean =>
+    (step.sentAs ?? numberOf(step) ?? Math.ceil(((at + 1) * sends.length) / inputs.length)) <
+    number;
+  return inputs.slice(0, count).every(isSent) ? count : 0;
 }
 
 /** The message on which the service works at a point. A publish may belong to any that is unfinished. */

@@ -3,7 +3,7 @@
  * has met other code than one that ends in an ack, and a redelivery may meet other code than the first.
  */
 import { messageKey, sourceKey } from '../proxy/in-hand.js';
-import type { Step, StepKind, TimedStep } from '../proxy/traffic.js';
+import { INPUTS, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
 import type { Goal } from './goal.js';
 import { partsOf, type Site } from './sites.js';
 
@@ -60,13 +60,25 @@ export function furtherReplies(steps: readonly TimedStep[]): Map<TimedStep, 'mid
   const further = new Map<TimedStep, 'middle' | 'last'>();
   const latest = new Map<string, TimedStep>();
   for (const step of steps.filter(({ kind }) => kind === 'reply')) {
-    const key = `${step.service} ${messageKey(step)}`;
+    const key = `${step.service} ${messageKey(step)} ${step.requestId ?? ''}`;
     const before = step.handling === undefined ? latest.get(key) : undefined;
     if (before !== undefined && further.has(before)) further.set(before, 'middle');
     if (before !== undefined) further.set(step, 'last');
     if (before !== undefined || step.handling !== undefined) latest.set(key, step);
   }
   return further;
+}
+
+/** What services have received, without redeliveries and the repetitions of unanswered requests. */
+export function newInputsIn(steps: readonly TimedStep[]): TimedStep[] {
+  const unanswered = new Set<string>();
+  return steps.filter((step) => {
+    const { kind, attempt = 1, isLost } = step;
+    const isRepeated = attempt > 1 || unanswered.has(messageKey(step));
+    if (kind === 'request') unanswered.add(messageKey(step));
+    if (kind === 'reply' && !isLost) unanswered.delete(messageKey(step));
+    return INPUTS.includes(kind) && !isRepeated;
+  });
 }
 
 /** @param steps  the deliveries of a path, or their ends */
@@ -95,14 +107,14 @@ export function deliveryKey(step: Step): string {
   return `${sourceKey(step)} ${deliveryName(step)} ${step.occurrence ?? 1}`;
 }
 
-/** Tells requests with the same subject and body apart. A reply belongs to the latest one of its instance. */
+/** Tells requests with the same subject and body apart, and their replies. */
 export function withOccurrences(steps: readonly TimedStep[]): TimedStep[] {
   const counts = new Map<string, number>();
   const latest = new Map<string, number>();
   return steps.map((step) => {
     if (!['request', 'reply', 'error'].includes(step.kind)) return step;
     const key = messageKey(step);
-    const own = `${step.service} ${key}`;
+    const own = `${step.service} ${key} ${step.requestId ?? ''}`;
     if (step.kind === 'request') {
       counts.set(key, (counts.get(key) ?? 0) + 1);
       latest.set(own, counts.get(key)!);

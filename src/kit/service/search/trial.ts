@@ -16,9 +16,10 @@ import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
 import { missed, type Proof } from './injection.js';
 import { sourcesMet } from './late-sources.js';
-import { deliveryName } from './paths.js';
+import { deliveryName, newInputsIn } from './paths.js';
 import type { Progress } from './progress.js';
 import type { Trial } from './report.js';
+import { Stock } from './stock.js';
 
 /** The argument of a searched test. */
 export interface TrialContext {
@@ -82,12 +83,14 @@ export async function runTrial(
   await using nats = await servers.openFixture();
   const armed = fault && nats.armForSearch(fault.point, setup.arm, fault.expected);
   if (setup.isPaced === true) nats.pace();
+  const stock = new Stock(nats.parts.client);
+  if (fault === null) nats.onSettled = () => stock.update();
   using _reminders = setup.progress.watch(fault?.point ?? null, nats);
   let failure: TrialFailure | null = null;
   let baseline: Baseline | null = null;
   try {
     await runTest(nats, setup);
-    if (fault === null) baseline = await observeBaseline(nats);
+    if (fault === null) baseline = await observeBaseline(nats, stock);
   } catch (thrown) {
     refuseIfEnded(setup.signal);
     // If the injection went wrong or a server crashed, the test's own error is only a consequence.
@@ -165,7 +168,10 @@ function proofOf(
       ['exchange', 'dependency'].includes(FAULTS[point.fault].hits)
     )
       unseen.push('a reply that comes after the test has repeated its request');
-    const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
+    const inputs = isOutage(point.fault)
+      ? inputsIn(parts.traffic.steps)
+      : newInputsIn(parts.traffic.steps);
+    const later = inputs.filter(({ atMs }) => atMs >= recovery.endedMs);
     const counts = needsWork || !isOutage(point.fault);
     const { step, circumstances } = armed!;
     const struck =

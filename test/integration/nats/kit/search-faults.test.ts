@@ -12,6 +12,7 @@ import {
 } from '../../../../src/index.js';
 import { observeBaseline } from '../../../../src/kit/service/search/baseline.js';
 import type { Proof } from '../../../../src/kit/service/search/injection.js';
+import { Stock } from '../../../../src/kit/service/search/stock.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { Searches } from '../../../support/nats/searches.js';
 import { IN_FIXTURES, JOBS } from '../../../support/nats/services.js';
@@ -404,10 +405,29 @@ onServers('the faults of the search', () => {
         await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
         await publish('b', 'b', 'c');
         await nats.settled();
-        const { services } = await observeBaseline(nats);
+        const { services } = await observeBaseline(nats, new Stock(nats.parts.client));
         const acks = services[0]!.steps.filter(({ kind }) => kind === 'ack');
         expect(acks.map(({ sentAs }) => sentAs)).toEqual([0, 1, 3]);
       }, searches.onOneServer()));
+
+    it('knows a stream that the test deletes at its end, and an instance that starts later', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        await testOf({ mistake: '' })({ nats });
+        const env = { MISTAKE: '', BOOKS: `${nats.dir}/books`, CONSUMER: '{}', PARTS: '1' };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await nats.settled();
+        await nats.parts.client.ask((admin) => admin.deleteExisting('RESULTS', null));
+      };
+      await withNats(async ({ nats }) => {
+        const stock = new Stock(nats.parts.client);
+        nats.onSettled = () => stock.update();
+        await test({ nats });
+        expect(await observeBaseline(nats, stock)).toMatchObject({
+          streams: [{ name: 'JOBS' }, { name: 'RESULTS' }],
+          services: [{ hasSuccessor: true }],
+        });
+      }, searches.onOneServer());
+    });
 
     it('each consumer meets a partition, and what got no message is named', async () => {
       const test: SearchedTest = async ({ nats }) => {

@@ -36,3 +36,21 @@ it('a subscriber that never replies is not busy', () => {
   inHand.finish(request('one'), 1);
   expect(inHand.isBusy).toBe(true);
 });
+
+it.each([
+  ['ask', '1', ['2', '3']],
+  ['ask', '2', ['3']],
+  ['http.>', '2', ['1', '3']],
+])('of three equal requests on %s, the reply to %s leaves %j', (subscription, requestId, left) => {
+  const inHand = new InHand(() => undefined);
+  const step = {
+    service: 'shop',
+    kind: 'request',
+    label: 'a',
+    subject: 'a',
+    subscription,
+  } as const;
+  for (const each of ['1', '2', '3']) inHand.receive({ ...step, requestId: each }, 0);
+  inHand.finish({ ...step, kind: 'reply', requestId }, 1);
+  expect(inHand.steps.map((each) => each.requestId)).toEqual(left);
+});
