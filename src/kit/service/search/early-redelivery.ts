@@ -7,8 +7,9 @@ import { numberOf, objectOf, type Json } from '../../../base/json.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
-import { listConsumers } from '../../../testbed/client.js';
+import { isDurable, listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import { DEFAULT_ACK_WAIT_MS } from '../records.js';
+import type { Service } from '../service.js';
 import { mayBeAtWork } from './holder.js';
 import type { FaultTarget } from './injection.js';
 import { timeLimitsOf, whyNotYet, whyWait } from './time-limits.js';
@@ -20,6 +21,8 @@ const SEQUENCES_MAX = 10_000;
 const REPEAT_AFTER_MS = 2_000;
 /** After this time a real redelivery would come first, too. */
 const NEWER_FIRST_MS = DEFAULT_ACK_WAIT_MS;
+/** For how long a new message may take to pass the stages before a consumer. */
+const OTHER_STAGES_MS = 10_000;
 
 export interface RedeliveryRules {
   /** The longest time that a handler is known to take; null: not known. */
@@ -56,7 +59,9 @@ export async function redeliverEarly(
   const askedMs = new Map<string, number>();
   const fromMs = Date.now();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
-    for (const { stream, name, info } of await listConsumers(admin)) {
+    const consumers = await listConsumers(admin);
+    for (const consumer of consumers) {
+      const { stream, name, info } = consumer;
       const config = objectOf(info['config']);
       const pending = numberOf(info['num_ack_pending']);
       const floor = numberOf(objectOf(info['ack_floor'])['stream_seq']);
@@ -70,6 +75,9 @@ export async function redeliverEarly(
       if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
       const isOvertaken = letsNewerPass && !isCumulative && hasNewerToDeliver(info);
       if (isOvertaken && Date.now() < fromMs + NEWER_FIRST_MS) continue;
+      const mayWait = letsNewerPass && !isCumulative && Date.now() < fromMs + OTHER_STAGES_MS;
+      if (mayWait && services.some((each) => worksElsewhere(each, consumer, consumers, fromMs)))
+        continue;
       const times = onWait && (await timeLimitsOf(stream, traffic, admin));
       const withinMs = parsePositiveDuration('within', defaultWithin());
       const record = traffic.stream(stream).consumer(name);
@@ -106,6 +114,27 @@ export async function redeliverEarly(
     // A round fails during an election. At worst the message then comes after the ack wait.
     await client.ask(round).catch(() => undefined);
   }
+}
+
+/** Whether a service has new work from another source, which may lead to a message for this consumer. */
+function worksElsewhere(
+  { proxies: { observer } }: Service,
+  own: ListedConsumer,
+  all: readonly ListedConsumer[],
+  sinceMs: number,
+): boolean {
+  const { current } = observer.process.inHand;
+  const isOwn = current?.step.stream === own.stream && current.step.consumer === own.name;
+  return (
+    (current !== null && !isOwn && current.beganMs! >= sinceMs) ||
+    all.some(
+      (each) =>
+        each !== own &&
+        isDurable(each) &&
+        observer.reads(each.stream, each.name) &&
+        hasNewerToDeliver(each.info),
+    )
+  );
 }
 
 /** Such a consumer only waits for its reader, and after a real crash those messages overtake the pending ones. */

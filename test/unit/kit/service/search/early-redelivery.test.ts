@@ -5,6 +5,7 @@ import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import type { ConsumerRecord } from '../../../../../src/kit/service/records.js';
 import { redeliverEarly } from '../../../../../src/kit/service/search/early-redelivery.js';
 import { whyNotYet, whyWait } from '../../../../../src/kit/service/search/time-limits.js';
+import { deliveryOf } from '../../../../support/nats/steps.js';
 
 const CONFIG = { ack_wait: 30e9 };
 
@@ -70,6 +71,7 @@ it.each([
   ['no newer message', 0, {}, true],
   ['a newer message', 1, {}, false],
   ['a newer message, but no room for it', 1, { max_ack_pending: 1 }, true],
+  ['a message at an earlier stage', 0, { description: 'second stage' }, false],
   ['a limit that the delay of its nak makes last', 0, { max_deliver: 3 }, false],
 ])(
   'whether a still consumer with %s redelivers amid a fault',
@@ -85,6 +87,9 @@ it.each([
       num_ack_pending: 1,
       num_pending: newer,
     };
+    const observer = new ClientObserver(traffic, 'relay');
+    if ('description' in config)
+      observer.process.inHand.receive(deliveryOf(1), Date.now() + 60_000);
     const publish = vi.fn();
     const over = new AbortController();
     let rounds = 0;
@@ -103,7 +108,7 @@ it.each([
       signal: over.signal,
       defaultWithin: () => '60s',
     };
-    await redeliverEarly({ parts, services: [] } as never, {
+    await redeliverEarly({ parts, services: [{ proxies: { observer } }] } as never, {
       slowestHandlerMs: 0,
       awaitsReports: false,
       letsNewerPass: true,
