@@ -54,13 +54,23 @@ function lateFollowers({ origin, config, watch }: TestedStream, rules: PauseRule
     return lengthMs(Math.max(atMs, rules.overMs, dueMs), untilMs, rules);
   };
   return [...watch.sightings].flatMap(([server, own]): Obstacle[] => {
-    const ms = maxOf([0, ...own.slice(0, -1).map(stillMsOf)]);
+    const ms = maxOf([0, ...standstillsIn(own).slice(0, -1).map(stillMsOf)]);
     if (ms <= rules.limitMs) return [];
     const text = `for ${duration(ms)} after the faults its copy on ${server} did not follow`;
     return [
       { symptom: 'behind', parts: ['pauses'], amount: Math.ceil(ms / 1_000), isFinal: true, text },
     ];
   });
+}
+
+/** Merges the reports that end at the same sequence, between which messages may have expired. */
+function standstillsIn(own: readonly Sighting[]): Sighting[] {
+  const merged: Sighting[] = [];
+  for (const seen of own) {
+    const isStill = merged.at(-1)?.last === seen.last && seen.joined === undefined;
+    merged.push(isStill ? { ...seen, ...merged.pop(), untilMs: seen.untilMs ?? seen.atMs } : seen);
+  }
+  return merged;
 }
 
 function stallOf(duty: Duty, rules: PauseRules): Obstacle[] {

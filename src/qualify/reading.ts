@@ -58,10 +58,7 @@ export function seenIn(
     message.seq ?? found.get(message) ?? places.seqOf(message);
   const isAcknowledged = (seq: number): boolean => ledger.acknowledged.has(seq);
   const passedMs = (seqs: readonly number[]): [string, number[]][] =>
-    Array.from(watch.sightings, ([server, own]) => [
-      server,
-      goneAt(seqs, own).map((atMs) => Math.min(atMs, own.at(-1)?.left?.atMs ?? Infinity)),
-    ]);
+    Array.from(watch.sightings, ([server, own]) => [server, goneAt(seqs, own)]);
   return {
     copies,
     held: fullest.held,
@@ -69,6 +66,7 @@ export function seenIn(
     found,
     isAcknowledged,
     passedMs,
+    mayHold: (server, atMs) => watch.mayHold(server, atMs),
     markers,
     removedMs,
     expiredMs,

@@ -74,7 +74,9 @@ class CompareAndSet implements Client {
     const gonesMs = seen.passedMs(byRevision.map(({ expected }) => expected));
     const wasGone = ({ sentMs, acknowledgedMs = Infinity }: Published, at: number): boolean => {
       const running = gonesMs.filter(
-        ([server]) => !this.#context.disturbances.isDown(server, sentMs, acknowledgedMs),
+        ([server]) =>
+          seen.mayHold(server, sentMs) &&
+          !this.#context.disturbances.isDown(server, sentMs, acknowledgedMs),
       );
       return running.length > 0 && running.every(([, timesMs]) => timesMs[at]! < sentMs);
     };

@@ -66,8 +66,6 @@ class Deletes implements Client {
   readonly #removals: Removal[] = [];
   /** The sequences that a delete did not find, while no fault could give it to a wrong leader. */
   readonly #unfound = new Set<number>();
-  /** Those of them that a reading had shown, and that a later delete has found. */
-  readonly #foundLater = new Set<number>();
   /** The messages that the stream held at its first reading. Null until then. */
   #read: Seen['held'] | null = null;
   /** The steps that have succeeded after the faults. Each purges the next subject. */
@@ -120,13 +118,11 @@ class Deletes implements Client {
       'a confirmed delete or purge',
       (seq, message) => this.goneMs(seq, message) < Infinity,
     );
-    const kept = [...this.#unfound].filter(
-      (seq) => this.#foundLater.has(seq) || copies.every(({ held }) => held.has(seq)),
-    );
+    const kept = [...this.#unfound].filter((seq) => copies.every(({ held }) => held.has(seq)));
     return [
       ...(revived.length > 0 ? revived : this.#diverged(copies)),
       ...proven('misreported', 'deletes', copies.length > 0 ? kept : [], (seq, amount) => {
-        return `it held ${counted(amount, 'message')} that a delete did not find, the first is ${grouped(seq)}`;
+        return `it holds ${counted(amount, 'message')} that a delete did not find, the first is ${grouped(seq)}`;
       }),
     ];
   }
@@ -260,8 +256,10 @@ class Deletes implements Client {
   /** Deletes or erases a message from before the end of the faults, once a reading has shown it. */
   async #deleteOld(kept: readonly Published[]): Promise<void> {
     const { overMs } = this.#context.disturbances;
+    // To delete it again, or its neighbour, would hide how the last delete went.
     const old = kept.findLast(
-      ({ seq, sentMs }) => sentMs < overMs - OLD_MS && this.#read?.has(seq!),
+      ({ seq, sentMs }) =>
+        seq! < this.#oldestDeleted - 1 && sentMs < overMs - OLD_MS && this.#read?.has(seq!),
     );
     if (old === undefined) return;
     this.#oldestDeleted = Math.min(this.#oldestDeleted, old.seq!);
@@ -288,10 +286,7 @@ class Deletes implements Client {
       if (!this.#mayDiffer(message)) this.#removals.splice(this.#removals.indexOf(removal), 1);
       this.#unfound.add(seq);
     }
-    const isFound = removal.confirmedMs !== undefined;
-    if (isFound && this.#unfound.has(seq) && this.#read?.has(seq) === true)
-      this.#foundLater.add(seq);
-    return isFound;
+    return removal.confirmedMs !== undefined;
   }
 
   async #purge(seq: number, subject: string | null): Promise<void> {

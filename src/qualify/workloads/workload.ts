@@ -118,6 +118,8 @@ export interface Seen {
   readonly expiredMs: (seq: number) => number;
   /** When each copy had been seen to begin after each of these sequences, in rising order. Infinite: it has not. */
   readonly passedMs: (seqs: readonly number[]) => [server: string, timesMs: number[]][];
+  /** Whether a server was in the stream's group at a time. */
+  readonly mayHold: (server: string, atMs: number) => boolean;
   /** The delete markers that were read, by sequence, and when that was. */
   readonly markers: ReadonlyMap<number, { readonly subject: string; readonly readMs?: number }>;
   /** The earliest time at which it can be gone for any reason. */

@@ -343,7 +343,11 @@ it.each([
     ...NOTHING,
     seqOf: ({ seq }) => seq,
     expiredMs: () => Infinity,
-    passedMs: (seqs) => [['n1', seqs.map(() => passedMs)]],
+    passedMs: (seqs) => [
+      ['n1', seqs.map(() => passedMs)],
+      ['joins later', seqs.map(() => Infinity)],
+    ],
+    mayHold: (server) => server === 'n1',
     markers: new Map(ledger.messages.map(({ seq, subject }) => [seq! + 1, { subject, readMs }])),
   });
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);

@@ -462,11 +462,12 @@ it.each([
   'a follower stands still after the faults, and at %i s its leader has %i messages: %j',
   (second, messages, symptoms) => {
     const [stream, rules] = runOf('mirror', { pause: [0, 0] });
-    const still = { first: 1, last: 5, messages: 5, atMs: 1_000_000, untilMs: 1_100_000 };
+    const still = { first: 1, last: 5, messages: 5, atMs: 1_000_000 };
+    const expired = { first: 2, last: 5, messages: 4, atMs: 1_090_000, untilMs: 1_100_000 };
     const ahead = { first: 1, last: 6, messages };
     stream.watch.sightings.clear();
     stream.watch.sightings.set('n1', [{ ...ahead, atMs: second * 1_000 }]);
-    stream.watch.sightings.set('n2', [still, { ...ahead, atMs: 1_101_000 }]);
+    stream.watch.sightings.set('n2', [still, expired, { ...ahead, atMs: 1_101_000 }]);
     const found = pausesOf(stream, rules).map(({ symptom }) => symptom);
     expect(found.filter((each) => each === 'behind')).toEqual(symptoms);
   },

@@ -216,6 +216,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['once purges one more of all subjects', 'lost', LATE_PURGES],
   ['once purges one more of one subject', 'lost', LATE_PURGES],
   ['finds an old message only at the second attempt', 'misreported', LATE_PURGES],
+  ['erases the message before an old one too', 'lost', LATE_PURGES],
   ['expires early', 'lost', { workloads: ['timeToLive'] }],
   ['keeps what is spent', 'lingering', { workloads: ['timeToLive'] }],
   ['stores incomplete batches', 'torn', { workloads: ['batches'] }],

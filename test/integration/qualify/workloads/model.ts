@@ -180,6 +180,8 @@ export class Model {
     )
       return Promise.resolve(true);
     const isCold = this.#overSeq < Infinity && seq < this.#overSeq - 30 && this.#refusals === 0;
+    if (isCold && erases && this.#has('erases the message before an old one too'))
+      this.messages.delete(seq - 1);
     if (isCold && this.#has('finds an old message only at the second attempt')) {
       this.#refusals++;
       return Promise.resolve(false);
