@@ -131,9 +131,8 @@ export async function observeBaseline(
       advisories: [...new Set(patterns.filter(isAdvisory))],
     };
   });
-  const streams = Array.from(stock.streams, ([name, info]) => {
+  const streams = Array.from(stock.streams, ([name, { info, subjects }]) => {
     const config = objectOf(info['config']);
-    const { subjects = [] } = config as { subjects?: string[] };
     const own = consumers.filter(({ stream }) => stream === name);
     return {
       name,

@@ -5,7 +5,7 @@ import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { fits, indexesOf, shapesOf, type Shape } from './exchange-shapes.js';
+import { fits, indexesOf, shapesOf, unorderedShapes, type Shape } from './exchange-shapes.js';
 import {
   absent,
   goalsWith,
@@ -307,14 +307,21 @@ function longestOf(handler: Handler): Handler[] {
     : [];
 }
 
-/** If each message has the same number of exchanges and nothing comes in between, their places are certain. */
+/** If each message has the same number of exchanges in a fixed order, and nothing comes in between, their places are certain. */
 function handlerGoals(
   { source, usual, typical: { nth, own }, path }: Handler,
   polls: boolean,
   where: Where,
 ): Goal[] {
-  const isRegular = !polls && usual.every((each) => each.own.length === own.length);
-  return shapesOf(own).map((shape, at) => {
+  const unordered = polls
+    ? null
+    : unorderedShapes(
+        own,
+        usual.map((each) => each.own),
+      );
+  const isRegular =
+    !polls && unordered === null && usual.every((each) => each.own.length === own.length);
+  return (unordered ?? shapesOf(own)).map((shape, at) => {
     const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
     const exchange = (isRegular ? at : commonest(places)) + 1;
     return {

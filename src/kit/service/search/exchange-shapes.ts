@@ -41,3 +41,25 @@ export function shapesOf(exchanges: readonly Exchange[]): Shape[] {
     return { ...size, nth: exchanges.slice(0, at + 1).filter((each) => fits(each, size)).length };
   });
 }
+
+/**
+ * The shapes of calls that a handler may make side by side, by their sizes alone. Null: nothing suggests
+ * that, or their sizes vary.
+ *
+ * @param all  the exchanges for each of several messages
+ */
+export function unorderedShapes(
+  exchanges: readonly Exchange[],
+  all: readonly (readonly Exchange[])[],
+): Shape[] | null {
+  const shapes = shapesOf(exchanges.map((each) => ({ ...each, previous: null })));
+  const places = all.map((own) => shapes.map((shape) => indexesOf(own, shape)[shape.nth - 1]));
+  if (places.flat().includes(undefined)) return null;
+  const isShuffled = places.some((own) => own.some((place, at) => place! < (own[at - 1] ?? 0)));
+  const changesConnection = all.some((own) =>
+    own.some(
+      ({ previous }, at) => at > 0 && previous !== null && previous.atMs !== own[at - 1]!.atMs,
+    ),
+  );
+  return isShuffled || changesConnection ? shapes : null;
+}

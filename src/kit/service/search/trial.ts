@@ -165,7 +165,7 @@ function proofOf(
       unseen.push(`an exchange with ${point.dependency!} whose size differs in each trial`);
     if (
       isRepeatedEarly(parts.traffic.steps) &&
-      ['exchange', 'dependency'].includes(FAULTS[point.fault].hits)
+      ['publish', 'exchange', 'dependency'].includes(FAULTS[point.fault].hits)
     )
       unseen.push('a reply that comes after the test has repeated its request');
     const inputs = isOutage(point.fault)

@@ -416,6 +416,10 @@ onServers('the faults of the search', () => {
         const env = { MISTAKE: '', BOOKS: `${nats.dir}/books`, CONSUMER: '{}', PARTS: '1' };
         await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
         await nats.settled();
+        await nats.parts.client.ask((admin) =>
+          admin.updateStream({ name: 'RESULTS', subjects: ['other'] }),
+        );
+        await nats.settled();
         await nats.parts.client.ask((admin) => admin.deleteExisting('RESULTS', null));
       };
       await withNats(async ({ nats }) => {
@@ -423,7 +427,7 @@ onServers('the faults of the search', () => {
         nats.onSettled = () => stock.update();
         await test({ nats });
         expect(await observeBaseline(nats, stock)).toMatchObject({
-          streams: [{ name: 'JOBS' }, { name: 'RESULTS' }],
+          streams: [{ name: 'JOBS' }, { name: 'RESULTS', subjects: ['results', 'other'] }],
           services: [{ hasSuccessor: true }],
         });
       }, searches.onOneServer());

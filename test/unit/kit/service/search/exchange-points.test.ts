@@ -363,3 +363,16 @@ it('the polls of any instance get one point', () => {
   };
   expect([pointsWith(), pointsWith('shop-2'), pointsWith('shop-2', 'shop-3')]).toEqual([0, 1, 1]);
 });
+
+it('each of the calls that a handler makes side by side gets a point, in whatever order they come', () => {
+  const sizes = [50, 100, 200];
+  const sent = MESSAGES.flatMap(({ beganMs }, turn) =>
+    sizes.map((_, at) => [beganMs + 1 + at, sizes[(turn + at) % 3]!, at + 1] as const),
+  );
+  const baseline = baselineOf(onConnection(sent));
+  const goals = atExchanges('request')({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  const inHandler = goals.filter(({ points }) => points[0]!.at !== 'ready');
+  expect(new Set(inHandler.map(({ shape }) => shape))).toEqual(
+    new Set(sizes.map((bytes) => ({ bytes, after: null, nth: 1 }))),
+  );
+});
