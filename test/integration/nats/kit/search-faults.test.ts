@@ -109,13 +109,13 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     },
   ],
   sigterm: [
-    { mistake: 'drops on stop', says: 'work 2' },
+    { mistake: 'drops on stop', says: 'sigterm (mistakes, JOBS, work ' },
     { mistake: 'drops on stop in its second quarter', says: LOST },
     { mistake: 'hangs when idle', says: 'idle 2' },
     { mistake: 'closes what it has not opened', says: 'test 1, quiet for 1000ms' },
   ],
   randomKill: [
-    { mistake: 'claims first', says: 'work 2' },
+    { mistake: 'claims first', says: 'randomKill (mistakes, JOBS, work ' },
     { mistake: 'clears only its own locks', instances: 2, says: LOST },
     { mistake: 'marks first on its own disk', instances: 2, says: 'sameInstance: true' },
   ],
