@@ -76,7 +76,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     const own = periodsOn(server, periods);
     return own === null ? losses : new Losses(entries, { ...history, periods: own }, copies);
   };
-  const mayBeRolledUp = rollupRule(entries, expectation.markers);
+  const mayBeRolledUp = rollupRule(hasMarkers ? entries : [], expectation.markers);
   /** By server: how many messages it lacks in the end. */
   const lasting = new Map<string, number>();
   const shortfalls = copies.map((copy) => {

@@ -65,7 +65,8 @@ export function comparisonOf(
     const { name, way } = row;
     const { result, suspect } = assessRow(row, { ...about, rows: rows.length });
     const [old, next] = [cellSummary(row.cells[0]), cellSummary(row.cells[1])];
-    const gaps = [...row.cells.flatMap(({ runs }) => runs), ...pairsOf(row).flat()].flatMap(
+    const pairs = pairsOf(row);
+    const gaps = [...row.cells.flatMap(({ runs }) => runs), ...pairs.flat()].flatMap(
       ({ seed, gap }) => (gap === null ? [] : `seed ${seed}: ${gap}`),
     );
     const before = about.old === about.new ? `the old ${about.old}` : about.old;
@@ -77,7 +78,7 @@ export function comparisonOf(
       const rates = `${each} ${rateText(next, each)}; ${against} ${rateText(old, each)}`;
       return result === 'fails on both' ? `${rates}; pair by pair it was not the worse one` : rates;
     });
-    const { length: partial } = pairsOf(row).filter(([, run]) => run.isPartial);
+    const { length: partial } = pairs.filter(([, run]) => run.isPartial);
     const uncompared = `in ${counted(partial, 'pair')}, a symptom had nothing to be compared with`;
     const reasons = [
       ...differences,

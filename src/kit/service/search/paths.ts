@@ -60,7 +60,7 @@ export function furtherReplies(steps: readonly TimedStep[]): Map<TimedStep, 'mid
   const further = new Map<TimedStep, 'middle' | 'last'>();
   const latest = new Map<string, TimedStep>();
   for (const step of steps.filter(({ kind }) => kind === 'reply')) {
-    const key = `${step.service} ${messageKey(step)} ${step.requestId ?? ''}`;
+    const key = requestKey(step);
     const before = step.handling === undefined ? latest.get(key) : undefined;
     if (before !== undefined && further.has(before)) further.set(before, 'middle');
     if (before !== undefined) further.set(step, 'last');
@@ -114,11 +114,16 @@ export function withOccurrences(steps: readonly TimedStep[]): TimedStep[] {
   return steps.map((step) => {
     if (!['request', 'reply', 'error'].includes(step.kind)) return step;
     const key = messageKey(step);
-    const own = `${step.service} ${key} ${step.requestId ?? ''}`;
+    const own = requestKey(step);
     if (step.kind === 'request') {
       counts.set(key, (counts.get(key) ?? 0) + 1);
       latest.set(own, counts.get(key)!);
     }
     return { ...step, occurrence: latest.get(own) ?? 1 };
   });
+}
+
+/** The same for a request to one instance, and for its replies. */
+function requestKey(step: Step): string {
+  return `${step.service} ${messageKey(step)} ${step.requestId ?? ''}`;
 }
