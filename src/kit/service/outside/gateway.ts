@@ -120,8 +120,9 @@ async function forward(
   if (process.isEnded) return 'broken';
   const isServed = typeof response !== 'string' && response.head.statusCode! < 500;
   const streamed = isServed && response.lengthMs > STREAMED_AFTER_MS && { isStreamed: true };
+  const rejection = isServed && response.head.statusCode! >= 400 && { isRejection: true };
   const kind = isServed ? 'reply' : 'error';
-  const passes = observer.finish({ ...step, ...streamed, kind }, { isOpen: true });
+  const passes = observer.finish({ ...step, ...streamed, ...rejection, kind }, { isOpen: true });
   return passes ? response : 'broken';
 }
 

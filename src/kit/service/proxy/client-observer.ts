@@ -7,7 +7,7 @@ import { headerPairs } from '../../../nats/jetstream/batches.js';
 import { timestamp } from '../clock.js';
 import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
-import { digestOf } from './digest.js';
+import { digestOf, fingerprintOf } from './digest.js';
 import type { Connection, ConnectionObserver } from './connection.js';
 import {
   parseAck,
@@ -29,6 +29,7 @@ import { setBounded, storedLabel, type OpenRequest, type Step, type Traffic } fr
 
 const STATUS = /^NATS\/1\.0 \d/;
 const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
+const SERVICE_ERROR = /^Nats-Service-Error(-Code)?:/im;
 const ID = /^Nats-Msg-Id:.*/im;
 const INBOX = '_INBOX.';
 
@@ -264,7 +265,8 @@ export class ClientObserver implements ConnectionObserver {
       // A stream may store the replies, and confirm each one.
       const isStored = reply !== null && !subject.startsWith(INBOX);
       if (isStored && !this.#onPublish(frame, connection) && connection.isOpen) return false;
-      return this.finish({ ...request, kind: 'reply' }, connection);
+      const rejection = SERVICE_ERROR.test(frame.headers) && { isRejection: true };
+      return this.finish({ ...request, ...rejection, kind: 'reply' }, connection);
     }
     const pulled = pulledConsumer(subject);
     if (pulled !== null) {
@@ -338,6 +340,7 @@ export class ClientObserver implements ConnectionObserver {
     const own = record.consumer(consumer);
     const step = {
       ...stepOf('delivery', frame.subject, delivery),
+      fingerprint: fingerprintOf(`${frame.subject} `, frame.payload),
       ...(delivery.attempt > 1 && own.hastened.has(seq) && { isEarly: true }),
     };
     // The end of a process may be known before that of its connection.

@@ -47,6 +47,8 @@ export interface Step {
   readonly consumer?: string;
   readonly seq?: number;
   readonly attempt?: number;
+  /** Of a delivery: the same for those with its subject and body. */
+  readonly fingerprint?: string;
   /** Of a request: a digest of its headers, which may be all that tells it from another. */
   readonly headersDigest?: string;
   /** Of a request and its reply: tells it from equal requests that are open too. */
@@ -55,6 +57,10 @@ export interface Step {
   readonly occurrence?: number;
   /** In that trial: the number of the test's message, if a stream has stored it for `publish()`; 0: before the first service. */
   readonly sentAs?: number;
+  /** In that trial: its message equals another one. */
+  readonly isDuplicate?: boolean;
+  /** Of a reply: it has an HTTP status from 400 to 499, or the error header of NATS services. */
+  readonly isRejection?: boolean;
   /** Of an HTTP request: which of the service's ports it came to, from 1. */
   readonly door?: number;
   /** Of a delivery: lockstep has asked for it before the end of the ack wait. */

@@ -8,6 +8,7 @@ import type { Exchange } from '../outside/exchanges.js';
 import { isAdvisory } from '../proxy/subjects.js';
 import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
+import { withDuplicates } from './duplicates.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
 import { withOccurrences } from './paths.js';
@@ -93,6 +94,21 @@ export async function observeBaseline(
   const created = traffic.createdConsumers.filter(
     ({ info }) => objectOf(info['config'])['ack_policy'] !== 'none',
   );
+  const streams = Array.from(stock.streams, ([name, { info, subjects }]) => {
+    const config = objectOf(info['config']);
+    const own = consumers.filter(({ stream }) => stream === name);
+    return {
+      name,
+      subjects,
+      durables: own.filter(isDurable).map((consumer) => consumer.name),
+      isReplicated: isReplicated(info),
+      hasConsumer: own.length > 0,
+      hasReplicatedConsumer: own.some((consumer) => isReplicated(consumer.info)),
+      ...(getsIds(name, subjects, traffic) && {
+        idWindowMs: numberOf(config['duplicate_window']) / 1e6,
+      }),
+    };
+  });
   const services = [...new Set(instances.map(({ group }) => group))].map((name) => {
     const own = instances.filter(({ group }) => group === name);
     const names = own.map((instance) => instance.name);
@@ -106,7 +122,7 @@ export async function observeBaseline(
       .map((step) => ({ ...step, ...defined({ sentAs: traffic.sentAs.get(step.label) }) }));
     return {
       name,
-      steps: withOccurrences(steps),
+      steps: withDuplicates(withOccurrences(steps), streams),
       exchanges: traffic.exchanges.all.filter(
         ({ service, atMs }) =>
           names.includes(service) && atMs >= (traffic.readyMs.get(service) ?? Infinity),
@@ -129,21 +145,6 @@ export async function observeBaseline(
       ),
       silentSources: silentSourcesOf(own, consumers, traffic),
       advisories: [...new Set(patterns.filter(isAdvisory))],
-    };
-  });
-  const streams = Array.from(stock.streams, ([name, { info, subjects }]) => {
-    const config = objectOf(info['config']);
-    const own = consumers.filter(({ stream }) => stream === name);
-    return {
-      name,
-      subjects,
-      durables: own.filter(isDurable).map((consumer) => consumer.name),
-      isReplicated: isReplicated(info),
-      hasConsumer: own.length > 0,
-      hasReplicatedConsumer: own.some((consumer) => isReplicated(consumer.info)),
-      ...(getsIds(name, subjects, traffic) && {
-        idWindowMs: numberOf(config['duplicate_window']) / 1e6,
-      }),
     };
   });
   const { sentByTest, sentSingly, sends, isOpaque, steps } = traffic;

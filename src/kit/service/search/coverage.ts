@@ -20,6 +20,7 @@ import {
   unansweredDeliveries,
   unusedSources,
 } from './blind-spots.js';
+import { repairedKinds } from './duplicates.js';
 import { AFTER_NOTICE } from './effects/rolling-restart.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
@@ -133,7 +134,7 @@ export class Coverage {
 
   get notTested(): string[] {
     if (this.#baseline === null) return [];
-    const { isCut, isOpaque } = this.#baseline;
+    const { isCut, isOpaque, streams } = this.#baseline;
     const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
       ...this.#failingHandlers(),
@@ -147,6 +148,7 @@ export class Coverage {
       ...this.#services.flatMap(otherInstances),
       ...this.#services.flatMap(idleInstances),
       ...this.#services.flatMap(successors),
+      ...this.#services.flatMap(({ steps }) => repairedKinds(steps, streams)),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...unwokenRelays(this.#baseline),

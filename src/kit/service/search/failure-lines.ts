@@ -35,7 +35,7 @@ export function failureLines(
     ...message.split('\n', ERROR_LINES_MAX).map((line) => `  | ${line}`),
     ...(mayBeEarly ? [UNSETTLED] : []),
     ...timeline.summary(),
-    ...(nats.armed === null ? [] : circumstanceLines(nats.armed.circumstances)),
+    ...(nats.armed?.isReached === true ? circumstanceLines(nats.armed.circumstances) : []),
     ...(pin === null ? [] : [`pin it: ${pin}`]),
     ...doubtsAbout(run.trial, failure, wasBesideOthers),
   ].map(printable);

@@ -37,8 +37,10 @@ export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Pat
     !ends.has(deliveryKey(step)) && latest.get(messageKey(step)) !== step.attempt;
   const suffixOf = (step: Step): string =>
     isUnanswered(step) ? UNANSWERED : pathSuffix(ends.get(deliveryKey(step)) ?? step);
-  const rankOf = ({ ends: [end], isUnanswered }: Path): number =>
-    Number(isUnanswered || (end !== undefined && end.kind in ENDINGS));
+  const rankOf = ({ steps: [first], ends: [end], isUnanswered }: Path): number =>
+    isUnanswered || (end !== undefined && endingOf(end) !== '')
+      ? 2
+      : Number(first!.isDuplicate === true);
   return partsOf(site, suffixOf)
     .map((part, _, { length }) => {
       const keys = new Set(part.steps.map(deliveryKey));
@@ -93,8 +95,14 @@ export function deliveryName({ label, attempt = 1 }: Step): string {
 
 /** The words for the path that this step ends. Empty: a first delivery that went well. */
 export function pathSuffix(step: Step): string {
-  const { kind, attempt = 1 } = step;
-  return `${portSuffix(step)}${attempt > 1 ? ' in a redelivery' : ''}${ENDINGS[kind] ?? ''}`;
+  const { attempt = 1, isDuplicate = false } = step;
+  const again = attempt > 1 ? ' in a redelivery' : isDuplicate ? ' for a duplicate' : '';
+  return `${portSuffix(step)}${again}${endingOf(step)}`;
+}
+
+/** Empty: it went well. */
+function endingOf({ kind, isRejection = false }: Step): string {
+  return isRejection ? ' before a rejection' : (ENDINGS[kind] ?? '');
 }
 
 /** Empty: it is no request to a further HTTP port of its service. */

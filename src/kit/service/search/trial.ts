@@ -91,6 +91,7 @@ export async function runTrial(
   try {
     await runTest(nats, setup);
     if (fault === null) baseline = await observeBaseline(nats, stock);
+    else if (!armed!.isReached) refuseRenamed(fault, nats.parts.traffic.steps);
   } catch (thrown) {
     refuseIfEnded(setup.signal);
     // If the injection went wrong or a server crashed, the test's own error is only a consequence.
@@ -129,6 +130,20 @@ async function runTest(nats: NatsFixture, { test, timeout, signal }: TrialSetup)
   await running;
   const [problem] = nats.problems;
   if (problem !== undefined) throw problem;
+}
+
+/** A name with the time or a random part in it lets every point miss, so the first one ends the search. Errors: undecided. */
+function refuseRenamed({ point, expected }: TrialFault, steps: readonly Step[]): void {
+  const streamsIn = (own: readonly Step[]): string[] => own.flatMap(({ stream }) => stream ?? []);
+  const known = new Set(expected.services.flatMap((service) => streamsIn(service.steps)));
+  const used = streamsIn(steps);
+  const other = used.find((name) => !known.has(name));
+  if (point.stream === undefined || used.includes(point.stream) || other === undefined) return;
+  const text = `the first trial used the stream ${point.stream}, and this one ${other}`;
+  throw new LockstepError(
+    'undecided',
+    `${text}; give it a fixed name, since each trial starts without streams`,
+  );
 }
 
 /** With TLS no work can be seen, and only the test's own checks show it. */

@@ -39,6 +39,7 @@ interface Case extends SearchOptions {
 }
 
 const IDS = ['a', 'b', 'c', 'd'];
+const REJECTED = 'bad';
 const LOST = 'to deeply equal';
 const EPHEMERAL = { durable_name: undefined, name: 'watch' };
 
@@ -66,9 +67,18 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
   loseAck: [{ mistake: 'knows only old messages', says: LOST }],
   loseTerm: [{ mistake: 'knows only old dead letters', says: LOST }],
-  loseReply: [{ mistake: 'knows only old messages', sends: 'requests', says: LOST }],
+  loseReply: [
+    { mistake: 'knows only old messages', sends: 'requests', says: LOST },
+    {
+      mistake: 'knows only old messages',
+      sends: 'requests',
+      ids: ['a', REJECTED, 'b', 'c'],
+      says: LOST,
+    },
+  ],
   losePublish: [
     { mistake: 'ignores errors', checks: 'results', says: LOST },
+    { mistake: 'ignores errors', checks: 'results', ids: ['a', 'b', 'b', 'c', 'd'], says: LOST },
     {
       mistake: 'stops at an error of its second publish',
       instances: 2,
@@ -215,7 +225,7 @@ function testOf(given: Omit<Case, 'says'>): SearchedTest {
       checks === 'results'
         ? (await results.messages()).map(({ text }) => text)
         : readFileSync(env.BOOKS, 'utf8').trim().split('\n');
-    expect(effects.sort()).toEqual(ids);
+    expect(effects.sort()).toEqual([...new Set(ids)].filter((id) => id !== REJECTED));
   };
 }
 
@@ -534,6 +544,22 @@ onServers('the faults of the search', () => {
       const { verdict, failure, lines } = await searches.search(test, { only: ['killAfterReply'] });
       expect([verdict, failure]).toEqual(['unknown', null]);
       expect(lines.join('\n')).toContain('await nats.settled() before the checks');
+    });
+
+    it('a stream with another name in each trial ends the search at its first point', async () => {
+      let count = 0;
+      const test: SearchedTest = async ({ nats }) => {
+        const name = `JOBS_${++count}`;
+        const jobs = await nats.stream({ ...JOBS, name });
+        const env = { BOOKS: `${nats.dir}/books`, STREAM: name };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await jobs.publish({ subject: 'jobs.a', body: 'a' });
+        await nats.settled();
+      };
+      const { verdict, lines } = await searches.search(test, { only: ['killBeforeAck'] });
+      expect(lines[1]).toContain('the stream JOBS_1, and this one JOBS_2; give it a fixed name');
+      expect(lines.join('\n')).not.toContain('at the fault');
+      expect([verdict, count]).toEqual(['unknown', 2]);
     });
 
     it('a kill that leaves the connection open is no pass', async () => {

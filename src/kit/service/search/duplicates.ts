@@ -1,0 +1,67 @@
+/**
+ * A test often sends a message twice. The service does nothing for the second one, unless a fault has
+ * lost the first. So a fault at either says nothing about the other messages.
+ */
+import { messageKey } from '../proxy/in-hand.js';
+import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
+import { groupBy, siteText, sitesIn, type KnownStream, type Source } from './sites.js';
+
+/** One for a point, and one to follow it. */
+const SINGLES_MIN = 2;
+
+interface Kind {
+  readonly where: Source;
+  /** The keys of equal messages, in order. */
+  readonly equals: readonly string[][];
+  /** Whether enough of its messages have no equal. */
+  readonly hasSingles: boolean;
+}
+
+/** Marks the steps about equal messages. The first of each stays unmarked if its kind has too few others. */
+export function withDuplicates(
+  steps: readonly TimedStep[],
+  streams: readonly KnownStream[],
+): TimedStep[] {
+  const marked = new Set(
+    kindsWithDuplicates(steps, streams).flatMap(({ equals, hasSingles }) =>
+      equals.flatMap((keys) => keys.slice(hasSingles ? 0 : 1)),
+    ),
+  );
+  return steps.map((step) => (marked.has(keyOf(step)) ? { ...step, isDuplicate: true } : step));
+}
+
+/** The kinds whose points meet messages that have a duplicate, in words. */
+export function repairedKinds(
+  steps: readonly TimedStep[],
+  streams: readonly KnownStream[],
+): string[] {
+  return kindsWithDuplicates(steps, streams)
+    .filter(({ hasSingles }) => !hasSingles)
+    .map(({ where }) => `a message of ${siteText(where)} that no duplicate follows`);
+}
+
+function kindsWithDuplicates(steps: readonly TimedStep[], streams: readonly KnownStream[]): Kind[] {
+  // The repetition of a request that has failed is work.
+  const failed = new Set(
+    steps.filter(({ kind, isRejection }) => kind === 'error' || isRejection).map(keyOf),
+  );
+  const served = inputsIn(steps).filter((step) => !failed.has(keyOf(step)));
+  return sitesIn(served, streams).flatMap(({ where, steps: own }) => {
+    const all = Array.from(groupBy(own, contentOf).values(), (each) => [
+      ...new Set(each.map(keyOf)),
+    ]);
+    const equals = all.filter(({ length }) => length > 1);
+    // If all are equal, their content is not what tells them apart.
+    if (equals.length === 0 || all.length === 1) return [];
+    return { where, equals, hasSingles: all.length - equals.length >= SINGLES_MIN };
+  });
+}
+
+function contentOf({ fingerprint, label, headersDigest = '' }: Step): string {
+  return fingerprint ?? `${label} ${headersDigest}`;
+}
+
+/** The same for a redelivery, and for each instance that gets the message. */
+function keyOf(step: Step): string {
+  return `${messageKey(step)} ${step.requestId ?? ''}`;
+}
