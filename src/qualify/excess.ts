@@ -12,6 +12,8 @@ import { proven, type Obstacle } from './symptoms.js';
 
 /** Less than the headers of a delete marker take. */
 const MARKER_BYTES_MIN = 50;
+/** Servers take no shorter one. */
+const TIME_TO_LIVE_MIN_MS = 1_000;
 
 export interface Rules {
   /** The configurations that the stream may have had while it was read. */
@@ -124,7 +126,9 @@ export function excessIn(
       lasts
         .filter((last) => last !== undefined)
         .map(([lastSeq, last]) => {
-          const messages = taken.filter(([seq]) => seq <= lastSeq);
+          const messages = taken.filter(
+            ([seq, each]) => seq <= lastSeq && !mayHaveExpired(each, last, periods),
+          );
           // One of these had to leave room for it, and for all before it.
           const configs = replaces(last)
             ? periods.map(({ facts }) => facts.config)
@@ -171,6 +175,18 @@ export function oversized(
   return proven('lingering', 'max_msg_size', large, (_, amount) => {
     return `it has taken ${counted(amount, 'message')} beyond its max_msg_size`;
   });
+}
+
+/** Whether the leader can have had its room for a later message. A replica that catches up removes it later. */
+function mayHaveExpired(
+  { sentMs, headers }: Published,
+  { acknowledgedMs = Infinity }: Published,
+  periods: readonly LimitPeriod[],
+): boolean {
+  const ageMs = acknowledgedMs - sentMs;
+  return headers?.['Nats-TTL'] === undefined
+    ? periods.some(({ facts }) => ageMs >= limitOf(facts.config, 'max_age') / 1e6)
+    : ageMs >= TIME_TO_LIVE_MIN_MS;
 }
 
 function refusingKeys(config: Json): Limit[] {

@@ -172,10 +172,15 @@ export class FaultSchedule {
     const isOver = ({ decidedMs, atMs, overMs }: Progress): boolean =>
       decidedMs !== null && (atMs === null || overMs !== null);
     await until(() => earlier.every(isOver), signal);
+    const lastMs = earlier.findLast(({ overMs }) => overMs !== null)?.overMs ?? this.#now();
     if (earlier.length > 0)
       await untilWorking(
         [...streams.values()],
-        { limits: plan.stallAtMostMs, disturbances },
+        {
+          limits: plan.stallAtMostMs,
+          disturbances,
+          upgradedMs: Date.now() - (this.#now() - lastMs),
+        },
         signal,
       );
     if (!signal.aborted) await this.#inject(progress);

@@ -28,6 +28,7 @@ export interface Published {
   /** The sequence in its acknowledgement; null: none came, so it may be stored or not. */
   seq: number | null;
   acknowledgedMs?: number;
+  refusedMs?: number;
   /** The time that it had when it was first read, in nanoseconds since 1970. */
   timestamp?: bigint;
   /** A replica, a copy or a consumer has given it back. */

@@ -22,11 +22,20 @@ interface Part extends Duty {
   readonly kind?: string;
 }
 
-/** Whether some work fails, and has not yet done so for long enough to be a stall. */
-export function isAwaited(stream: TestedStream, span: Span, limitMs: number): boolean {
+/**
+ * Whether some work fails, and has not yet done so for long enough to be a stall.
+ *
+ * @param dueMs  since when the next upgrade waits
+ */
+export function isAwaited(
+  stream: TestedStream,
+  span: Span,
+  limitMs: number,
+  dueMs = span.fromMs,
+): boolean {
   const forAStallMs = limitMs + TOGETHER_MS;
   // Short stalls can follow one another for ever.
-  if (span.untilMs - span.fromMs >= 2 * forAStallMs) return false;
+  if (span.untilMs - dueMs >= 2 * forAStallMs) return false;
   return partsIn(stream, span).some((part) => {
     // A subject that met the upgrade itself may not come again.
     const counts = ({ atMs }: Due): boolean =>

@@ -274,6 +274,7 @@ export class Publisher {
 
   #refuse(message: Published, response: string, isOriginal = false): void {
     message.isRejected = true;
+    message.refusedMs = Date.now();
     this.refused.push({ message, response, isOriginal });
   }
 

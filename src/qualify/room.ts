@@ -2,7 +2,7 @@
  * Whether a stream has room for a message. A server that refuses too soon may count wrongly, so the
  * ledger bounds its counts.
  */
-import { maxOf, minOf, sumOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { discardsOld } from '../verify/retention.js';
@@ -11,7 +11,7 @@ import type { Usage } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
 import type { Draft } from './publisher.js';
-import { countBelow } from './sightings.js';
+import { reportsIn } from './sightings.js';
 import type { TestedStream } from './stream.js';
 
 /** More than the payload and the headers of any message of a workload. */
@@ -20,6 +20,18 @@ const WORKLOAD_SIZE_MAX = 256;
 const STEP_MESSAGES_MAX = 200;
 /** More messages than all checks after the faults publish. */
 const CHECK_MESSAGES_MAX = 100_000;
+/** Of one subject, to check the count that a stream reports. */
+const READS_MAX = 1_000;
+
+/** How many messages a stream gives on a subject. With more than are read, the highest number stands for them. */
+async function countOn(subject: string, stream: string, admin: JetStreamAdmin): Promise<number> {
+  for (let count = 0, seq = 0; count < READS_MAX; count++) {
+    const next = await admin.messageFrom(stream, seq + 1, subject);
+    if (next === null) return count;
+    seq = next.seq;
+  }
+  return Number.MAX_SAFE_INTEGER;
+}
 
 function sizeMaxOf(config: Json): number {
   return Math.min(limitOf(config, 'max_bytes') - RECORD_BYTES_MAX, limitOf(config, 'max_msg_size'));
@@ -53,8 +65,19 @@ export class Room {
     const { name, publisher } = this.#stream;
     const { sizeMax } = this;
     const fitting: Draft[] = [];
-    const hasRoom = async (draft: Draft): Promise<boolean> =>
-      this.takes(draft, await admin.stateWith(name, this.#storedAs(draft)), fitting);
+    const counts = new Map<string, Promise<number>>();
+    const hasRoom = async (draft: Draft): Promise<boolean> => {
+      const subject = this.#storedAs(draft);
+      const state = await admin.stateWith(name, subject);
+      if (this.takes(draft, state, fitting)) return true;
+      const takesWith = (count: number): boolean =>
+        this.takes(draft, { ...state, subjects: { [subject]: count } }, fitting);
+      // Its count of that subject may include messages that are gone.
+      return (
+        takesWith(0) &&
+        takesWith(await getOrInsert(counts, subject, () => countOn(subject, name, admin)))
+      );
+    };
     for (const { subject, size } of drafts.filter((each) => each.size <= sizeMax)) {
       const [own, fresh] = [
         { subject, size },
@@ -164,15 +187,9 @@ export class Room {
       return count;
     });
     const periods = this.#stream.periods(Infinity);
-    const reports = Array.from(watch.sightings.values(), (own) => ({
-      own,
-      timesMs: own.map(({ atMs }) => atMs),
-    }));
-    const lackedRoom = (message: Published): boolean =>
-      reports.some(({ own, timesMs }) => {
-        const { id, sentMs, size } = message;
-        const { messages = 0, bytes = 0, left } = own[countBelow(timesMs, sentMs + 1) - 1] ?? {};
-        if (sentMs > (left?.atMs ?? Infinity)) return false;
+    const reportsAt = reportsIn(watch.sightings);
+    const lackedRoom = ({ id, sentMs, size }: Published): boolean =>
+      [{ messages: 0, bytes: 0 }, ...reportsAt(sentMs)].some(({ messages, bytes = 0 }) => {
         const stored = (earlier[id] ?? 0) + Number(hasMarkers);
         const ofMessage = size + RECORD_BYTES_MAX;
         const usage = {

@@ -101,3 +101,15 @@ export function countBelow(seqs: readonly number[], bound: number): number {
   }
   return low;
 }
+
+/** Returns the latest report of each replica that a stream had at a time. */
+export function reportsIn(sightings: Sightings): (atMs: number) => Sighting[] {
+  const all = Array.from(sightings.values(), (own) => ({
+    own,
+    timesMs: own.map(({ atMs }) => atMs),
+  }));
+  return (atMs) =>
+    all
+      .flatMap(({ own, timesMs }) => own[countBelow(timesMs, atMs + 1) - 1] ?? [])
+      .filter(({ left }) => atMs <= (left?.atMs ?? Infinity));
+}

@@ -6,6 +6,7 @@ import type { Verdict } from '../run/types.js';
 import type { Checked } from './check.js';
 import { DATA_SYMPTOMS } from './differences.js';
 import { FULL_REFUSAL, hasSources, limitOf } from './config.js';
+import { misappliedLimits } from './discard-new.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
 import { copiedRefusals, falseDuplicates, storedRefusals } from './misreports.js';
@@ -198,6 +199,7 @@ export class StreamJudge {
       ]);
     pushAll(this.#obstacles, [
       ...this.#recovery.refusedByLimits,
+      ...this.#misappliedLimits(),
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#pauses(checked),
@@ -282,6 +284,19 @@ export class StreamJudge {
     const isNew = ({ parts: [own] }: Obstacle): boolean =>
       pauses.every(({ parts, consumer }) => consumer !== undefined || parts[0] !== own);
     return [...pauses, ...this.stream.mixedStalls.filter(isNew)];
+  }
+
+  #misappliedLimits(): Obstacle[] {
+    const { origin, hasMarkers, ledger, publisher, subjectOf, watch } = this.stream;
+    if (origin !== null || hasMarkers) return [];
+    return misappliedLimits({
+      messages: ledger.messages,
+      refused: publisher.refused,
+      subjectOf,
+      sightings: watch.sightings,
+      periods: this.stream.periods(Infinity),
+      disturbances: this.#options.disturbances,
+    });
   }
 
   #catchUp(): Promise<Obstacle | null> {

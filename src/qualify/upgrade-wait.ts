@@ -4,21 +4,37 @@ import type { Disturbances, Span } from './disturbances.js';
 import { isAwaited, noteUnmet, TOGETHER_MS } from './mixed-versions.js';
 import type { StallLimits } from './plan.js';
 import type { TestedStream } from './stream.js';
+import { MIXED_WORK } from './untested.js';
 
 const LOOK_EVERY_MS = 1_000;
+/** A fault that is in effect this long after an upgrade is another one. */
+const APART_MS = 3_000;
+
+interface Setting {
+  readonly limits: StallLimits;
+  readonly disturbances: Disturbances;
+  /** When the latest upgrade was over. */
+  readonly upgradedMs: number;
+}
 
 /** Ends when all streams go on working. What does not is recorded as a stall, or else as not tested. */
 export async function untilWorking(
   streams: readonly TestedStream[],
-  { limits, disturbances }: { limits: StallLimits; disturbances: Disturbances },
+  { limits, disturbances, upgradedMs }: Setting,
   signal: AbortSignal,
 ): Promise<void> {
-  const fromMs = Date.now();
+  const dueMs = Date.now();
+  const apartMs = upgradedMs + APART_MS;
+  // Another fault may explain what has failed so far.
+  const wasStruck = apartMs < dueMs && disturbances.isStruck(apartMs, dueMs);
+  if (wasStruck) for (const { untested } of streams) untested.push(MIXED_WORK);
+  const fromMs = wasStruck ? dueMs : upgradedMs;
   const soFar = (): Span => ({ fromMs, untilMs: Date.now() });
   const limitOf = ({ origin }: TestedStream): number =>
     origin === null ? limits.others : limits.copies;
-  const isOpen = (stream: TestedStream): boolean => isAwaited(stream, soFar(), limitOf(stream));
-  await passes(TOGETHER_MS, signal);
+  const isOpen = (stream: TestedStream): boolean =>
+    isAwaited(stream, soFar(), limitOf(stream), dueMs);
+  await passes(Math.max(0, fromMs + TOGETHER_MS - dueMs), signal);
   while (streams.some(isOpen) && (await passes(LOOK_EVERY_MS, signal)));
   const isCalm = !disturbances.isStruck(fromMs + TOGETHER_MS, Date.now());
   for (const stream of streams) noteUnmet(stream, soFar(), isCalm ? limitOf(stream) : Infinity);

@@ -13,7 +13,7 @@ import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { changedKeys, differs, isQueue, replicasOf } from '../config.js';
 import type { Obstacle } from '../symptoms.js';
-import { changedSettings } from './consumer-changes.js';
+import { changedSettings, wantedSettings } from './consumer-changes.js';
 import type { Changeable, Client, Context, Workload } from './workload.js';
 
 /** With this many streams and consumers beside the oldest ones, one is deleted before another is created. */
@@ -246,11 +246,10 @@ function isIntact({ kind, sent, answer }: Asset, copy: Json): boolean {
     return Object.keys(sent).every(
       (key) => key === 'num_replicas' || !differs(key, copy[key], sent[key]),
     );
-  const wanted = { ...answer, ...own };
   const keys =
     kind === 'stream'
-      ? changedKeys(copy, { ...own, name: answer['name'] }, wanted)
-      : changedSettings(copy, wanted, own);
+      ? changedKeys(copy, { ...own, name: answer['name'] }, { ...answer, ...own })
+      : changedSettings(copy, wantedSettings(own, answer), own);
   return keys.length === 0 && (kind === 'consumer' || replicasOf(copy) === replicasOf(sent));
 }
 

@@ -3,6 +3,7 @@ import { headers, type Msg } from 'nats';
 import { describe, expect, it, vi } from 'vitest';
 import { LockstepError } from '../../../src/base/errors.js';
 import type { Json } from '../../../src/base/json.js';
+import type { StoredMessage } from '../../../src/core/stream/types.js';
 import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
 import { Arrivals } from '../../../src/qualify/arrivals.js';
 import { changedKeys } from '../../../src/qualify/config.js';
@@ -469,6 +470,7 @@ it.concurrent.each<[Json, number, string | undefined]>([
   for (let at = 1; at < Math.min(messages, 10); at++) ledger.add(subject, 100, 0);
   const subjects = { [stream.subjectOf(message)!]: messages };
   admin.stateWith = () => Promise.resolve({ messages, bytes: 150 * messages, subjects });
+  admin.messageFrom = holding(messages);
   vi.spyOn(publisher, 'publish').mockResolvedValue(message);
   expect((await recovery.loadWithinLimits())?.symptom).toBe(symptom);
 });
@@ -521,6 +523,26 @@ it.each([
   expect(await recovery.loadWithinLimits()).toBeNull();
   expect(recovery.refusedByLimits.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
+
+/** Reads from a subject with that many messages. */
+function holding(count: number): JetStreamAdmin['messageFrom'] {
+  return (_, seq) => Promise.resolve(seq > count ? null : ({ seq } as StoredMessage));
+}
+
+it.each([
+  [0, true],
+  [10, false],
+])(
+  'a subject is reported as full, and gives %i messages. It has to take one: %s',
+  async (count, has) => {
+    const { stream, admin } = await afterFaults(PER_SUBJECT);
+    for (let at = 0; at < 10; at++) stream.ledger.add('S', 16, 0);
+    admin.stateWith = () => Promise.resolve({ messages: 10, subjects: { S: 10 } });
+    admin.messageFrom = holding(count);
+    const drafts = await new Room(stream).fit([{ subject: 'S', size: 16 }], admin);
+    expect(drafts.some(({ subject }) => subject === 'S')).toBe(has);
+  },
+);
 
 it('a subject that was full has room once its messages are gone', async () => {
   const { stream, recovery, admin } = await afterFaults(PER_SUBJECT);

@@ -257,3 +257,28 @@ it.each([
     );
   },
 );
+
+it.each([
+  [5_000, ['max_msgs']],
+  [7_000, []],
+])(
+  'a replica holds two messages that are %i ms apart, with room for one for 6 s: %j',
+  (apartMs, parts) => {
+    const config = { name: 'S', discard: 'new', max_msgs: 1, max_age: 6e9 };
+    const ledger = new Ledger(0);
+    const held = new Map(
+      [0, apartMs].map((atMs, at) => [
+        at + 1,
+        Object.assign(ledger.add('a', 16, atMs), { acknowledgedMs: atMs }),
+      ]),
+    );
+    const periods = [{ facts: factsOfConfig(config), fromMs: 0, untilMs: Infinity }];
+    const found = excessIn([{ server: 'n1', held, upTo: 2 }], {
+      ...RULES,
+      configs: [config],
+      periods,
+      readMs: 8_000,
+    });
+    expect(found.flatMap((each) => each.parts)).toEqual(parts);
+  },
+);

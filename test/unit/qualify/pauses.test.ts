@@ -1,5 +1,5 @@
 /** Stalls between faults. One message is sent each second, and a server is down from 60 s to 70 s. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
@@ -9,6 +9,7 @@ import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import { MIXED_KINDS, MIXED_WORK } from '../../../src/qualify/untested.js';
+import { untilWorking } from '../../../src/qualify/upgrade-wait.js';
 import { NOTHING_TO_REMOVE } from '../../../src/qualify/workloads/deletes.js';
 
 type Part =
@@ -193,6 +194,22 @@ function noted(stream: TestedStream, fromMs: number, limitMs: number): unknown[]
   noteUnmet(own, { fromMs, untilMs: fromMs + 45_000 }, limitMs);
   return [stream.mixedStalls.map(({ text }) => text), ...new Set(stream.untested)];
 }
+
+it.each([
+  [[10, 30], [MIXED_WORK]],
+  [[0, 0], []],
+] as const)('an upgrade that is due late looks back at the pause %j', async (pause, untested) => {
+  const stream = Object.assign(runOf('load', { pause })[0], { untested: [], mixedStalls: [] });
+  vi.setSystemTime(55_000);
+  onTestFinished(() => void vi.useRealTimers());
+  const setting = {
+    limits: { others: 40_000, copies: 90_000 },
+    disturbances: new Disturbances(),
+    upgradedMs: 1_000,
+  };
+  await untilWorking([stream], setting, new AbortController().signal);
+  expect([...new Set(stream.untested)]).toEqual(untested);
+});
 
 it('work that is not tried is named', () => {
   const [stream] = runOf('load', { idleFrom: 10 });

@@ -1,0 +1,115 @@
+/**
+ * Whether a stream with `discard: new` has refused too soon or too late during the run. Acknowledgements
+ * and `max_age` remove the evidence before a reading, so the reports of its replicas decide.
+ */
+import { maxOf } from '../base/collections.js';
+import type { Json } from '../base/json.js';
+import { counted } from '../base/text.js';
+import { FULL_REFUSAL, limitOf, mayRefuse } from './config.js';
+import type { Disturbances } from './disturbances.js';
+import { bytesOf, type Published, type Refused } from './ledger.js';
+import { RECORD_BYTES, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
+import { countBelow, reportsIn, type Sighting, type Sightings } from './sightings.js';
+import { shareOf, type Obstacle } from './symptoms.js';
+
+/** An election that no fault has caused can explain a few. */
+const CASES_MIN = 10;
+
+export interface History {
+  readonly messages: readonly Published[];
+  readonly refused: readonly Refused[];
+  readonly subjectOf: (message: Published) => string | null;
+  readonly sightings: Sightings;
+  readonly periods: readonly LimitPeriod[];
+  readonly disturbances: Pick<Disturbances, 'isStruck' | 'isHeld'>;
+}
+
+/** @param history  of a stream that stores only what is published to it, so no copies and no markers */
+export function misappliedLimits(history: History): Obstacle[] {
+  if (history.periods.every(({ facts }) => facts.config['discard'] !== 'new')) return [];
+  return [...refusedWithRoom(history), ...takenWithoutRoom(history)];
+}
+
+function refusedWithRoom(history: History): Obstacle[] {
+  const { messages, refused } = history;
+  const full = new Set(
+    refused.flatMap(({ message, response }) => (FULL_REFUSAL.test(response) ? message : [])),
+  );
+  const addedTo = additionsIn(
+    messages.filter((each) => !full.has(each)),
+    history,
+  );
+  const reportsAt = reportsIn(history.sightings);
+  const hadRoom = ({ sentMs, size, refusedMs = Infinity }: Published): boolean => {
+    const leavesRoom = (report: Sighting): boolean => {
+      const added = addedTo(report, refusedMs);
+      // A server may count a message both as stored and as proposed.
+      const count = report.messages + 2 * added.messages + 1;
+      const ofMessage = size + RECORD_BYTES_MAX;
+      const bytes = (report.bytes ?? Infinity) + 2 * added.bytes + ofMessage;
+      const usage = { messages: count, bytes, ofSubject: count, ofMessage };
+      return !configsBy(refusedMs, history).some((config) => mayRefuse(config, usage));
+    };
+    const reports = reportsAt(sentMs);
+    return isCalm(sentMs, refusedMs, history) && reports.length > 0 && reports.every(leavesRoom);
+  };
+  const wrong = new Set([...full].filter(hadRoom));
+  if (wrong.size < CASES_MIN) return [];
+  const text = `it has refused ${counted(wrong.size, 'message')} as full while all replicas had room`;
+  const amount = shareOf(messages, (each) => wrong.has(each));
+  return [{ symptom: 'unavailable', amount, parts: ['limits'], isFinal: true, text }];
+}
+
+/** A follower may remove messages later than its leader, so only an excess of all replicas counts. */
+function takenWithoutRoom(history: History): Obstacle[] {
+  const reportsAt = reportsIn(history.sightings);
+  const fields = [
+    ['max_msgs', 'messages'],
+    ['max_bytes', 'bytes'],
+  ] as const;
+  return fields.flatMap(([key, field]): Obstacle[] => {
+    const isOver = ({ atMs }: Sighting): boolean => {
+      const limits = configsBy(atMs, history).map((config) =>
+        config['discard'] === 'new' ? limitOf(config, key) : Infinity,
+      );
+      const exceeds = (report: Sighting): boolean => (report[field] ?? 0) > maxOf(limits);
+      return limits.length > 0 && isCalm(atMs, atMs, history) && reportsAt(atMs).every(exceeds);
+    };
+    const counts = Array.from(
+      history.sightings.values(),
+      (own) => new Set(own.filter(isOver).map(({ last }) => last)).size,
+    );
+    const amount = maxOf(counts);
+    if (amount < CASES_MIN) return [];
+    const text = `it has taken at least ${counted(amount, 'message')} beyond its ${key}`;
+    return [{ symptom: 'lingering', amount, parts: [key], isFinal: true, text }];
+  });
+}
+
+/** Returns the most that a stream can have taken between a report and a time. */
+function additionsIn(
+  messages: readonly Published[],
+  { subjectOf }: History,
+): (report: Sighting, untilMs: number) => { messages: number; bytes: number } {
+  const timesMs = messages.map(({ sentMs }) => sentMs);
+  const [highest, totals] = [[0], [0]];
+  for (const each of messages) {
+    highest.push(Math.max(highest.at(-1)!, each.seq ?? 0));
+    totals.push(totals.at(-1)! + bytesOf(each, subjectOf(each)) + RECORD_BYTES.file);
+  }
+  return ({ last }, untilMs) => {
+    // All that follow the last acknowledged message of the report, so the unanswered ones too.
+    const from = countBelow(highest, highest[countBelow(highest, last + 1) - 1]!);
+    const to = Math.max(from, countBelow(timesMs, untilMs + 1));
+    return { messages: to - from, bytes: totals[to]! - totals[from]! };
+  };
+}
+
+/** A stream keeps what it took under an earlier limit, and a replica may still apply one. */
+function configsBy(atMs: number, { periods }: History): Json[] {
+  return periods.filter(({ fromMs }) => fromMs <= atMs).map(({ facts }) => facts.config);
+}
+
+function isCalm(fromMs: number, untilMs: number, { disturbances }: History): boolean {
+  return !disturbances.isStruck(fromMs, untilMs) && !disturbances.isHeld(fromMs, untilMs);
+}

@@ -1,0 +1,64 @@
+/** Drawn queues with `discard: new`, whose replicas lag and whose acknowledgements get lost. */
+import { expect, it } from 'vitest';
+import { createPrng } from '../../../src/base/prng.js';
+import { factsOfConfig } from '../../../src/qualify/config.js';
+import { misappliedLimits } from '../../../src/qualify/discard-new.js';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
+import { Ledger, type Refused } from '../../../src/qualify/ledger.js';
+import type { Sighting } from '../../../src/qualify/sightings.js';
+
+const SIZE = 1_000;
+const STORED_BYTES = SIZE + 31;
+
+/** @param factor  of its limit that the server applies */
+function symptomsOf(seed: number, factor: number, disturbances = new Disturbances()): string[] {
+  const prng = createPrng(seed);
+  const limit = prng.between('limit', 20, 60);
+  const limits = prng.pick('key', [{ max_msgs: limit }, { max_bytes: limit * STORED_BYTES }]);
+  const ledger = new Ledger(0);
+  const refused: Refused[] = [];
+  const states: Sighting[] = [];
+  for (let [atMs, last, messages] = [0, 0, 0]; atMs < 40_000; atMs += 100) {
+    if (messages > 0 && prng.chance('work', 1, 3)) messages--;
+    const message = ledger.add('a', SIZE, atMs);
+    if (messages >= factor * limit) {
+      message.refusedMs = atMs;
+      refused.push({ message, response: 'maximum messages exceeded', isOriginal: false });
+    } else {
+      [last, messages] = [last + 1, messages + 1];
+      if (prng.chance('answered', 9, 10)) message.seq = last;
+    }
+    states.push({ first: 1, last, messages, bytes: messages * STORED_BYTES, atMs });
+  }
+  const lagMs = prng.between('lag', 0, 500);
+  const leader = states.filter(({ atMs }) => atMs % 500 === 0);
+  const follower = leader.map((each) => ({
+    ...each,
+    messages: each.messages + 1,
+    atMs: each.atMs + lagMs,
+  }));
+  const facts = factsOfConfig({ name: 'S', discard: 'new', ...limits });
+  return misappliedLimits({
+    messages: ledger.messages,
+    refused,
+    subjectOf: () => 'a',
+    sightings: new Map(Object.entries({ leader, follower })),
+    periods: [{ facts, fromMs: 0, untilMs: Infinity }],
+    disturbances,
+  }).map(({ symptom }) => symptom);
+}
+
+it.each([
+  [1, []],
+  [0.5, ['unavailable']],
+  [1.2, ['lingering']],
+])('a server that applies %d times the limit has the symptoms %j', (factor, symptoms) => {
+  for (let seed = 1; seed <= 30; seed++)
+    expect(symptomsOf(seed, factor), `seed ${seed}`).toEqual(symptoms);
+});
+
+it('nothing counts while a fault is in effect', () => {
+  const disturbances = new Disturbances();
+  disturbances.upset('kill', 0, true);
+  expect([0.5, 1.2].flatMap((factor) => symptomsOf(1, factor, disturbances))).toEqual([]);
+});
