@@ -55,7 +55,7 @@ export async function auditConsumer(consumer: ListedConsumer, parts: TestParts):
   const lines = explain(decision, () => [
     ...line(
       missing.intersect(own.delivered),
-      'delivered, but given up without an acknowledgement, by a term or at max_deliver',
+      'delivered, but given up without an acknowledgement, by a term, at max_deliver or with a deleted consumer',
     ),
     ...line(missing.without(own.delivered), 'stored, but never delivered'),
     ...line(unseen, 'removed before lockstep saw whether this consumer had to deliver them'),

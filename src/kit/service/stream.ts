@@ -189,6 +189,7 @@ export class Stream {
     const firstMs = Date.now();
     const sent = { subject, payload, headers: { 'Nats-Msg-Id': id, ...headers } };
     for (;;) {
+      const fromMs = Date.now();
       try {
         const { stream, seq, isDuplicate } = await client.ask(({ connection }) =>
           publishOnce(connection, sent, ANSWER_WITHIN_MS),
@@ -207,6 +208,8 @@ export class Stream {
         if (hasNoResponders(error)) this.#refuseUnknown(subject);
         if (performance.now() > lastTry) throw this.#unanswered(id, withinMs, error);
         await sleep(RETRY_MS);
+        if (traffic.failedPublishes.length < STEPS_MAX)
+          traffic.failedPublishes.push({ fromMs, toMs: Date.now() });
       }
     }
   }

@@ -25,6 +25,8 @@ export class ClientProcess {
   /** Its connections to dependencies on which a request has no response yet. */
   readonly asking = new Set<object>();
   isEnded = false;
+  /** How many pull requests it has sent. */
+  pulls = 0;
   /** The messages that have no response yet, and until when it may retry them. */
   readonly #unanswered = new Map<string, { readonly label: string; readonly untilMs: number }>();
   /** The messages that had a response. If it sends one of these again, that is no retry. */
@@ -86,6 +88,7 @@ export class ClientProcess {
   }
 
   onPull(consumer: string): void {
+    this.pulls++;
     this.#endedPulls.delete(consumer);
   }
 

@@ -130,6 +130,8 @@ export class Traffic {
   earlierConsumers: ReadonlySet<string> | null = null;
   /** The streams of which a service has tried to answer a message, also in the trial without a fault. */
   readonly answeredStreams = new Set<string>();
+  /** The times in which a stream did not take the test's message, which was then sent again. */
+  readonly failedPublishes: { readonly fromMs: number; readonly toMs: number }[] = [];
   /** The replies that the test got. */
   replies = 0;
   /** The labels of its open requests whose latest attempt found nobody. */

@@ -198,6 +198,8 @@ export class ArmedFault {
     // As when a timer of the service reaches the point during the test's checks.
     if (this.#state === 'injecting')
       return missed('unreached', `the test ended during it: ${AWAIT_IT}`);
+    const { excuse } = this.#help;
+    if (excuse !== null) return missed('noEffect', excuse);
     if (this.isReached) return this.#proof?.() ?? missed('noEffect', 'the fault did not end');
     const hint = this.#target.parts.traffic.isOpaque ? ', and TLS hides the frames' : '';
     const { triggers, exchanges } = this.#trigger.progress;
@@ -221,6 +223,9 @@ export class ArmedFault {
     const { recoveryMs } = this.recovery;
     if (recoveryMs === null) return undecided(`recoverWithin: no work was seen after ${name}`);
     if (recoveryMs <= this.#help.limitMs) return null;
+    const { excuse } = this.#help;
+    if (excuse !== null)
+      return this.#expected === null ? undecided(`recoverWithin: after ${name}, ${excuse}`) : null;
     const helped = this.isHelped ? ', and only after lockstep had cut the ack wait short' : '';
     const text = `the service worked again ${duration(recoveryMs)} after ${name}${helped}`;
     return new LockstepError('checkFailed', `${text}; the limit is ${recoverWithin}`);
@@ -258,8 +263,10 @@ export class ArmedFault {
   /** Keeps some of the test's messages until the fault is over, so that work follows the fault. */
   async beforeSend(position: Position, destination: Destination | null): Promise<void> {
     const watched = this.#target.services.filter((each) => this.#trigger.isWatched(each));
-    // A message that is held back would change the batch whose exchange is the point.
-    if (watched.length === 0 || (isOutsideHandlers(this.#point) && !this.isReached)) return;
+    // A message that is held back would change the batch whose exchange is the point. But `recoverWithin` needs one.
+    const keepsBatch =
+      isOutsideHandlers(this.#point) && !this.isReached && this.#help.limitMs === 0;
+    if (watched.length === 0 || keepsBatch) return;
     const number = this.#target.parts.traffic.sentByTest;
     const { hold } = this.#point;
     const isHeld = hold !== 0 && (position === 'last' || number >= (hold ?? Infinity));

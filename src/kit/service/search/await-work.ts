@@ -17,19 +17,30 @@ interface Demand {
   readonly what: string;
   readonly services: readonly Service[];
   readonly isMet: () => boolean;
+  /** Gets the time for which a consumer has had messages to deliver. Its error ends the wait. */
+  readonly onDelay?: (ms: number) => void;
 }
+
+type Waiting = Look<never> & { readonly isUndelivered?: boolean };
 
 /**
  * False: the test had no work for them. Errors: timeout, if work was left undone.
  *
  * @internal
  */
-export function awaitWork({ what, services, isMet }: Demand, on: Injection): Promise<boolean> {
+export function awaitWork(
+  { what, services, isMet, onDelay }: Demand,
+  on: Injection,
+): Promise<boolean> {
   on.gate.letOneThrough();
   let busyMs = Date.now();
+  let dueMs: number | null = null;
   const look = async (): Promise<Look<boolean>> => {
     if (isMet() || on.parts.signal.aborted) return { value: isMet() };
-    const waiting = await lookForWork(services, on).catch(seenInError);
+    const askedMs = Date.now();
+    const waiting: Waiting | null = await lookForWork(services, on).catch(seenInError);
+    dueMs = waiting?.isUndelivered === true ? (dueMs ?? Date.now()) : null;
+    if (dueMs !== null) onDelay?.(askedMs - dueMs);
     if (waiting !== null) busyMs = Date.now();
     if (Date.now() - busyMs < NO_WORK_MS) return waiting ?? { seen: 'no work waits' };
     busyMs = Date.now();
@@ -48,7 +59,7 @@ export function awaitWork({ what, services, isMet }: Demand, on: Injection): Pro
 export async function lookForWork(
   services: readonly Service[],
   { parts, gate, sending }: Injection,
-): Promise<Look<never> | null> {
+): Promise<Waiting | null> {
   const all = await parts.client.ask(listConsumers);
   for (const { stream, name, info } of services.flatMap((service) =>
     presentOf(service, all, parts.traffic),
@@ -56,7 +67,10 @@ export async function lookForWork(
     const left = numberOf(info['num_pending']) + numberOf(info['num_ack_pending']);
     if (left === 0) continue;
     const pulls = `${numberOf(info['num_waiting'])} pull requests`;
-    return { seen: `consumer ${plain(name)} of ${stream} has ${left} messages left, and ${pulls}` };
+    return {
+      seen: `consumer ${plain(name)} of ${stream} has ${left} messages left, and ${pulls}`,
+      isUndelivered: numberOf(info['num_pending']) > 0,
+    };
   }
   return sending() > gate.waiting ? { seen: 'the test is sending' } : null;
 }

@@ -207,7 +207,7 @@ function usesIn(baseline: Baseline): Use[] {
 }
 
 /**
- * Only the test's last message is held back. The first exchange opens connections, and the second
+ * At most the test's last message is held back. The first exchange opens connections, and the second
  * often ends a short first batch. A stream goes on delivering during an outage, however calm it was.
  */
 function loadGoals(

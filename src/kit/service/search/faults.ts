@@ -356,7 +356,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: workedElsewhere,
     happens:
       "Each server in turn, those with the service's connections first, enters lame-duck mode and starts again, " +
-      '[also as another version](service.md#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, it arrives after the first notice, which the proxy gives up to 10 s ahead of the server.',
+      '[also as another version](service.md#a-rolling-upgrade). If the test has a message to spare, and the services get only requests and deliveries of durables, one arrives after the first notice to each service, which the proxy gives up to 10 s ahead of the server.',
     shows:
       'The service moved, and finished a message while its server stayed away. A pass names one that moved only once.',
     finds:

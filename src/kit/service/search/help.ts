@@ -1,4 +1,5 @@
 /** Decides from when on lockstep shortens the ack wait during and after one fault. */
+import { duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import type { Circumstances } from './circumstances.js';
 import { redeliverEarly } from './early-redelivery.js';
@@ -38,6 +39,16 @@ export class Help {
   get limitMs(): number {
     const { recoverWithin } = this.#helped.options;
     return recoverWithin === undefined ? 0 : parsePositiveDuration('recoverWithin', recoverWithin);
+  }
+
+  /** Why a recovery beyond that limit says nothing about the service; null: no reason. */
+  get excuse(): string | null {
+    const { recovery, target } = this.#helped;
+    const overMs = this.limitMs === 0 ? 0 : (recovery.recoveryMs ?? 0) - this.limitMs;
+    const lateMs = recovery.partIn(target.parts.traffic.failedPublishes);
+    return overMs > 0 && overMs <= lateMs
+      ? `for ${duration(lateMs)} the servers did not take the test's message, so the work came late`
+      : null;
   }
 
   /** With `AckAll`, help begins with the fault. The ack of a held message would cover the lost one. */

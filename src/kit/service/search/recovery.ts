@@ -112,7 +112,18 @@ export class Recovery {
     return workedMs === null ? null : workedMs - this.#endedMs;
   }
 
-  /** The same for one instance, whatever the others did. */
+  /** How much of the recovery lies within these times, which may overlap. */
+  partIn(spans: readonly Sign[]): number {
+    const workedMs = this.workedMs ?? -Infinity;
+    let [partMs, countedToMs] = [0, this.#endedMs];
+    for (const { fromMs, toMs } of spans.toSorted((one, other) => one.fromMs - other.fromMs)) {
+      partMs += Math.max(0, Math.min(toMs, workedMs) - Math.max(fromMs, countedToMs));
+      countedToMs = Math.max(countedToMs, toMs);
+    }
+    return partMs;
+  }
+
+  /** As `recoveryMs` for one instance, whatever the others did. */
   recoveryMsOf(instance: string): number | null {
     const own = this.#telling().filter(({ service }) => service === instance);
     const workedMs = latestOf(own.map((source) => this.#workedMsOf(source)));

@@ -39,6 +39,7 @@ interface Case extends SearchOptions {
 }
 
 const IDS = ['a', 'b', 'c', 'd'];
+const MANY_IDS = [...IDS, 'e', 'f', 'g', 'h'];
 const REJECTED = 'bad';
 const LOST = 'to deeply equal';
 const EPHEMERAL = { durable_name: undefined, name: 'watch' };
@@ -168,10 +169,18 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     {
       mistake: 'skips work after a lame-duck notice',
       servers: 3,
-      ids: [...IDS, 'e', 'f', 'g', 'h'],
+      ids: MANY_IDS,
       says: 'after the lame-duck notice it received seq 5 of JOBS',
     },
     { mistake: 'skips work after its second move', servers: 3, says: LOST },
+    {
+      mistake: 'resumes late',
+      servers: 3,
+      ids: MANY_IDS,
+      recoverWithin: '4s',
+      says: 'new messages waited for mistakes',
+    },
+    { mistake: 'knows one server', servers: 3, recoverWithin: '2s', says: 'had no connection' },
     { mistake: 'knows one server', servers: 3, says: 'but no other server' },
     { mistake: 'has a second client for one server', servers: 3, says: 'but no other server' },
   ],
@@ -561,6 +570,44 @@ onServers('the faults of the search', () => {
       expect(lines.join('\n')).not.toContain('at the fault');
       expect([verdict, count]).toEqual(['unknown', 2]);
     });
+
+    it('a service on another server than the first gets a message after its own notice', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        const jobs = await nats.stream(JOBS);
+        for (const [at, MISTAKE] of ['none', 'skips work after a lame-duck notice'].entries()) {
+          const env = {
+            MISTAKE,
+            FIRST_SERVER: `${at}`,
+            BOOKS: `${nats.dir}/${at}`,
+            CONSUMER: `{ "durable_name": "worker${at}" }`,
+          };
+          await nats.service(['node', 'mistakes.mjs'], {
+            ...IN_FIXTURES,
+            env,
+            name: `worker${at}`,
+          });
+        }
+        const ids = [...MANY_IDS, 'i', 'j', 'k', 'l'];
+        await jobs.publish(ids.map((body) => ({ subject: 'jobs.a', body })));
+        await nats.settled();
+        expect(readFileSync(`${nats.dir}/1`, 'utf8').trim().split('\n').sort()).toEqual(ids);
+      };
+      const { verdict, lines } = await searches.search(test, {
+        only: ['rollingRestart'],
+        natsOptions: { servers: 3 },
+      });
+      expect([verdict, lines[1]]).toEqual(['violated', expect.stringContaining(LOST)]);
+    });
+
+    it('a crash meets the leader of a consumer whose inbox ends by itself', () =>
+      withNats(async ({ nats }) => {
+        const jobs = await nats.stream(JOBS);
+        nats.arm({ fault: 'serverRestart', at: 'idle' });
+        const env = { MISTAKE: 'pulls once into a limited inbox', BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await jobs.publish(['a', 'b'].map((body) => ({ subject: 'jobs.a', body })));
+        await expect.poll(() => nats.armed!.proof.text).toContain('while it led worker');
+      }, searches.onOneServer()));
 
     it('a kill that leaves the connection open is no pass', async () => {
       const test: SearchedTest = async ({ nats }) => {

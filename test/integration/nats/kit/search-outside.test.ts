@@ -98,6 +98,19 @@ onServers('the search outside NATS', () => {
       expect(lines[0]).toMatch(/^failed at dependencyOutage \(.*idle close\)/);
     });
 
+    it('with recoverWithin, new work follows a fault under load', () =>
+      withNats(async (context) => {
+        const point = {
+          fault: 'killBeforeDependencyResponse',
+          at: 'ready',
+          exchange: 2,
+          hold: 4,
+        } as const;
+        context.nats.arm(point, { recoverWithin: '25s' });
+        await testOf('stream')(context);
+        expect(context.nats.armed!.isHelped).toBe(false);
+      }, searches.onOneServer()));
+
     it('an idle close waits for the messages that the service has put off', async () => {
       const test: SearchedTest = async ({ nats }) => {
         const close = { at: 'test', nth: 3, hold: 3, quiet: '300ms', idleClose: true } as const;

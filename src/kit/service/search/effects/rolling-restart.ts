@@ -1,6 +1,7 @@
 /** Restarts one server after the other. While its server is away, a service has to move and to work. */
 import { LockstepError } from '../../../../base/errors.js';
-import { counted, listed } from '../../../../base/text.js';
+import { counted, duration, listed } from '../../../../base/text.js';
+import { parsePositiveDuration } from '../../../../base/units.js';
 import { poll } from '../../../../io/waits.js';
 import { isReplicated, placementOf } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
@@ -39,8 +40,8 @@ interface RollingRestart extends Observed {
   readonly partly: ReadonlySet<string>;
   /** The streams and consumers that were away with a server. */
   readonly single: ReadonlySet<string>;
-  /** Whether a service received a message between a lame-duck notice and the end of that server. */
-  readonly metNotice: boolean;
+  /** The services that received a message between a lame-duck notice and the end of that server. */
+  readonly metNotice: ReadonlySet<string>;
 }
 
 /**
@@ -58,7 +59,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     new Set<string>(),
   ];
   const moves: Service[] = [];
-  let metNotice: boolean | null = null;
+  const [warned, metNotice] = [new Set<string>(), new Set<string>()];
   for (const server of inTurn(on)) {
     const hit = services.filter(({ proxies }) => proxies.connected.includes(server));
     const movers =
@@ -67,13 +68,16 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     for (const { group } of hit) left.add(group);
     for (const name of away) single.add(name);
     const counts = movers.map(({ proxies }) => proxies.connections);
-    if (on.point.amidMessages === true && movers.length > 0 && away.length === 0)
-      metNotice ??= await sendAfterNotice(movers, server, on);
+    const unwarned = movers.filter(({ group }) => !warned.has(group));
+    if (on.point.amidMessages === true && unwarned.length > 0 && away.length === 0) {
+      for (const { group } of unwarned) warned.add(group);
+      for (const { group } of await sendAfterNotice(unwarned, server, on)) metNotice.add(group);
+    }
     await asHarness(servers.stopForRestart(server));
     const sinceMs = Date.now();
     await Promise.all(movers.map((service, at) => untilMoved(service, counts[at]!, server, on)));
     // That message or its ack may have been lost with the connection.
-    if (metNotice !== null) on.helpNow();
+    if (warned.size > 0) on.helpNow();
     for (const [at, service] of movers.entries()) {
       if (service.proxies.connections < counts[at]!) partly.add(service.group);
       moved.add(service.group);
@@ -86,7 +90,9 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
           sinceMs,
         );
       const what = `${service.name} to work while ${server} is away`;
-      if (await awaitWork({ what, services: team, isMet }, on)) worked.add(service.group);
+      const onDelay = (ms: number): void =>
+        requireRecovery(ms, `new messages waited for ${service.name} while ${server} was away`, on);
+      if (await awaitWork({ what, services: team, isMet, onDelay }, on)) worked.add(service.group);
     }
     await asHarness(servers.start(server).then(() => servers.untilHealthy()));
   }
@@ -100,7 +106,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     worked,
     partly,
     single,
-    metNotice: metNotice ?? false,
+    metNotice,
   };
 }
 
@@ -113,23 +119,23 @@ function* inTurn({ services, parts }: Injection): Generator<string> {
 }
 
 /**
- * Returns whether one of them received a message after the notice. The proxy gives that ahead of the server:
+ * Returns those that received a message after the notice. The proxy gives that ahead of the server:
  * the server's own comes amid leader changes, which can outlast the second for which it keeps its clients.
  */
 async function sendAfterNotice(
   services: readonly Service[],
   server: string,
   on: Injection,
-): Promise<boolean> {
+): Promise<Service[]> {
   const { gate, parts, circumstances } = on;
   const until = (isMet: () => boolean | Promise<boolean>): Promise<unknown> =>
     poll(GRACE_PERIOD, async () => parts.signal.aborted || isMet());
   await until(() => gate.waiting > 0);
   const warned = services.filter(({ proxies }) => proxies.giveNotice(server));
-  if (warned.length === 0) return false;
+  if (warned.length === 0) return [];
   parts.faults.add({ fault: 'lame-duck notice', on: server });
   const from = parts.traffic.steps.length;
-  if (gate.letOneThrough() === null) return false;
+  if (gate.letOneThrough() === null) return [];
   const received = (): Step[] =>
     parts.traffic.steps
       .slice(from)
@@ -141,8 +147,9 @@ async function sendAfterNotice(
     async () =>
       received().length > 0 && (await lookForWork(warned, on).catch(seenInError)) === null,
   );
-  circumstances.afterNotice = received();
-  return circumstances.afterNotice.length > 0;
+  const steps = received();
+  circumstances.afterNotice = [...circumstances.afterNotice, ...steps];
+  return warned.filter(({ name }) => steps.some(({ service }) => service === name));
 }
 
 /** @internal */
@@ -152,14 +159,22 @@ export function workedElsewhere(seen: RollingRestart, { point }: Injection): Pro
   const stayed = [...left].filter((name) => !moved.has(name));
   const idle = [...moved].filter((name) => !worked.has(name));
   const why = single.size === 0 ? '' : ` (one replica: ${listed([...single])})`;
+  const unmet =
+    metNotice.size === 0
+      ? [AFTER_NOTICE]
+      : [...moved].filter((name) => !metNotice.has(name)).map(noticeTo);
   const notTested = [
     ...(stayed.length === 0 ? [] : [`a move to another server by ${listed(stayed)} (one URL)`]),
     ...Array.from(partly, (name) => `a connection of ${name} that did not move to another server`),
     ...idle.map((name) => workOf(name) + why),
     ...[...moved].filter((name) => !movedAgain.has(name)).map(secondMoveOf),
-    ...(point.amidMessages === true && !metNotice ? [AFTER_NOTICE] : []),
+    ...(point.amidMessages === true ? unmet : []),
   ];
-  const tested = [...[...worked].map(workOf), ...[...movedAgain].map(secondMoveOf)];
+  const tested = [
+    ...[...worked].map(workOf),
+    ...[...movedAgain].map(secondMoveOf),
+    ...[...metNotice].map(noticeTo),
+  ];
   const least = moved.size > 0 ? 'it moved to another server' : 'it lost its server';
   return {
     ...proved(worked.size > 0 ? 'it worked while its server was away' : least, notTested),
@@ -171,17 +186,17 @@ function workOf(service: string): string {
   return `work of ${service} while a server is away`;
 }
 
+function noticeTo(service: string): string {
+  return `${AFTER_NOTICE} to ${service}`;
+}
+
 function secondMoveOf(service: string): string {
   return `a second move of ${service} to another server`;
 }
 
 /** Waits until it has as many connections as before. Errors: checkFailed, timeout. */
-function untilMoved(
-  service: Service,
-  count: number,
-  server: string,
-  { parts }: Injection,
-): Promise<void> {
+function untilMoved(service: Service, count: number, server: string, on: Injection): Promise<void> {
+  const { parts } = on;
   const { name, proxies } = service;
   const before = proxies.refusals.get(server)!;
   const fromMs = Date.now();
@@ -191,6 +206,15 @@ function untilMoved(
     // It may have closed one of its connections on purpose.
     const isContent = open > 0 && attempts === 0 && Date.now() - fromMs > RECONNECT_MS;
     if (open >= count || isContent || !service.isUp || parts.signal.aborted) return MET;
+    const isUnserved = [service, ...siblingsOf(service, on.services)].every(
+      (each) => each.server() === null,
+    );
+    if (isUnserved)
+      requireRecovery(
+        Date.now() - fromMs,
+        `${name} had no connection while ${server} was away`,
+        on,
+      );
     const tried =
       attempts === 0
         ? 'is closed, and has tried no server since'
@@ -200,6 +224,20 @@ function untilMoved(
       return { seen };
     throw new LockstepError('checkFailed', `${seen}: give each client all URLs of NATS_URL`);
   });
+}
+
+/** The restart waits for its services, so their recovery lies within the fault. Errors: checkFailed. */
+function requireRecovery(
+  ms: number,
+  what: string,
+  { options: { recoverWithin } }: Injection,
+): void {
+  if (recoverWithin === undefined || ms <= parsePositiveDuration('recoverWithin', recoverWithin))
+    return;
+  throw new LockstepError(
+    'checkFailed',
+    `for ${duration(ms)} ${what}; the limit is ${recoverWithin}`,
+  );
 }
 
 /** The streams and consumers that no other server has. */

@@ -1,6 +1,7 @@
 /** Crashes a server on which a service relies, and starts it again. */
 import { plain } from '../../../../base/one-line.js';
 import { passes, poll } from '../../../../io/waits.js';
+import { listConsumers } from '../../../../testbed/client.js';
 import {
   asHarness,
   missed,
@@ -12,7 +13,9 @@ import {
 } from '../injection.js';
 
 const FOR_THE_MOVE = { withinMs: 10_000, everyMs: 20 };
-/** After a reconnect, a client subscribes and pulls again within this time. */
+/** A service may pause after a reconnect, or rely on its old pull request. */
+const FOR_A_NEW_PULL = { withinMs: 5_000, everyMs: 20 };
+/** The servers know of a new subscription or pull request within this time. */
 const RESUBSCRIBE_MS = 500;
 
 interface Lead {
@@ -78,10 +81,16 @@ async function crashAndStart(on: Injection): Promise<Restart> {
 
 /** That of the service's consumer. For another server than its own, a stream will do. */
 async function leadOf({ service, step, point, parts, stream }: Injection): Promise<Lead | null> {
-  const { consuming } = service.proxies.observer;
+  const { observer } = service.proxies;
+  // An inbox that ends by itself, or is closed between two pulls, does not show its consumer.
+  const pulled = async (): Promise<typeof observer.consuming> =>
+    (await parts.client.requestWithRetries(listConsumers))
+      .filter((each) => observer.hasPulled(each.stream, each.name))
+      .map((each) => ({ stream: each.stream, consumer: each.name }));
+  const { consuming, consumerCount } = observer;
+  const all = consuming.length === 0 && consumerCount > 0 ? await pulled() : consuming;
   const read =
-    consuming.find((each) => each.stream === step?.stream && each.consumer === step.consumer) ??
-    consuming[0];
+    all.find((each) => each.stream === step?.stream && each.consumer === step.consumer) ?? all[0];
   if (read !== undefined)
     return {
       server: await stream(read.stream).consumer(read.consumer).leader(),
@@ -106,9 +115,12 @@ async function moveAway(server: string, { service, services, parts }: Injection)
     const detail = ` (to move it away from ${server})`;
     parts.faults.add({ fault: 'disconnect', on: name, detail }, parts.traffic.lastAcked);
     const accept = proxies.reject(server);
+    const { process } = proxies.observer;
+    const { pulls } = process;
     await poll(FOR_THE_MOVE, () => parts.signal.aborted || proxies.connections >= connections);
     accept();
     await poll(FOR_THE_MOVE, () => parts.signal.aborted || proxies.connections >= connections);
+    if (pulls > 0) await poll(FOR_A_NEW_PULL, () => parts.signal.aborted || process.pulls > pulls);
     await passes(RESUBSCRIBE_MS, parts.signal);
   });
   await Promise.all(moves);

@@ -32,7 +32,10 @@ it('names the request that was confirmed last, if the service had nothing in han
       atMs: 0,
       isLost: false,
     });
-  const run = { trial: {}, failure: { ...failure, nats: { ...nats, armed: { circumstances } } } };
+  const run = {
+    trial: {},
+    failure: { ...failure, nats: { ...nats, armed: { isReached: true, circumstances } } },
+  };
   expect(
     failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
   ).toContain('before the fault, api last replied to request 2');
@@ -51,7 +54,10 @@ it('names what the process received in its shutdown, but not what the next one d
   receive('other', 3);
   process.isEnded = true;
   receive('api', 4);
-  const run = { trial: {}, failure: { ...failure, nats: { ...nats, armed: { circumstances } } } };
+  const run = {
+    trial: {},
+    failure: { ...failure, nats: { ...nats, armed: { isReached: true, circumstances } } },
+  };
   expect(
     failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
   ).toContain('in its shutdown it received seq 2 of S');
@@ -65,7 +71,10 @@ it('names what it had in hand, and acknowledged without another delivery', () =>
   circumstances.begin({ name: 'api', proxies: { observer: { process } } } as never, null, false);
   for (const step of [stepOf('ack', 1), stepOf('delivery', 2), stepOf('ack', 2), stepOf('ack', 3)])
     circumstances.add({ ...step, atMs: 0, isLost: false });
-  const run = { trial: {}, failure: { ...failure, nats: { ...nats, armed: { circumstances } } } };
+  const run = {
+    trial: {},
+    failure: { ...failure, nats: { ...nats, armed: { isReached: true, circumstances } } },
+  };
   expect(
     failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
   ).toContain('then it acknowledged seq 1 of S without another delivery');
