@@ -2,7 +2,7 @@
  * Whether a stream with `discard: new` has refused too soon or too late during the run. Acknowledgements
  * and `max_age` remove the evidence before a reading, so the reports of its replicas decide.
  */
-import { maxOf } from '../base/collections.js';
+import { getOrInsert, maxOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { FULL_REFUSAL, limitOf, mayRefuse } from './config.js';
@@ -35,19 +35,20 @@ function refusedWithRoom(history: History): Obstacle[] {
   const full = new Set(
     refused.flatMap(({ message, response }) => (FULL_REFUSAL.test(response) ? message : [])),
   );
-  const addedTo = additionsIn(
-    messages.filter((each) => !full.has(each)),
-    history,
-  );
+  const taken = messages.filter((each) => !full.has(each));
+  const addedTo = additionsIn(taken, history);
+  const mostOn = subjectCountsIn(taken, history);
   const reportsAt = reportsIn(history.sightings);
-  const hadRoom = ({ sentMs, size, refusedMs = Infinity }: Published): boolean => {
+  const hadRoom = (message: Published): boolean => {
+    const { sentMs, size, refusedMs = Infinity } = message;
     const leavesRoom = (report: Sighting): boolean => {
       const added = addedTo(report, refusedMs);
       // A server may count a message both as stored and as proposed.
       const count = report.messages + 2 * added.messages + 1;
       const ofMessage = size + RECORD_BYTES_MAX;
       const bytes = (report.bytes ?? Infinity) + 2 * added.bytes + ofMessage;
-      const usage = { messages: count, bytes, ofSubject: count, ofMessage };
+      const ofSubject = Math.min(count, mostOn(message, report) + 1);
+      const usage = { messages: count, bytes, ofSubject, ofMessage };
       return !configsBy(refusedMs, history).some((config) => mayRefuse(config, usage));
     };
     const reports = reportsAt(sentMs);
@@ -63,23 +64,26 @@ function refusedWithRoom(history: History): Obstacle[] {
 /** A follower may remove messages later than its leader, so only an excess of all replicas counts. */
 function takenWithoutRoom(history: History): Obstacle[] {
   const reportsAt = reportsIn(history.sightings);
+  // A stream that is over a lowered limit still takes a message that replaces another.
+  const mayReplace = configsBy(Infinity, history).some(
+    (config) =>
+      config['allow_rollup_hdrs'] === true || limitOf(config, 'max_msgs_per_subject') < Infinity,
+  );
   const fields = [
     ['max_msgs', 'messages'],
     ['max_bytes', 'bytes'],
   ] as const;
   return fields.flatMap(([key, field]): Obstacle[] => {
     const isOver = ({ atMs }: Sighting): boolean => {
-      const limits = configsBy(atMs, history).map((config) =>
+      const limits = configsBy(atMs, history, mayReplace ? -Infinity : atMs).map((config) =>
         config['discard'] === 'new' ? limitOf(config, key) : Infinity,
       );
       const exceeds = (report: Sighting): boolean => (report[field] ?? 0) > maxOf(limits);
       return limits.length > 0 && isCalm(atMs, atMs, history) && reportsAt(atMs).every(exceeds);
     };
-    const counts = Array.from(
-      history.sightings.values(),
-      (own) => new Set(own.filter(isOver).map(({ last }) => last)).size,
-    );
-    const amount = maxOf(counts);
+    const over = [...history.sightings.values()].flat().filter(isOver);
+    const ends = over.map(({ atMs }) => maxOf(reportsAt(atMs).map(({ last }) => last)));
+    const amount = new Set(ends).size;
     if (amount < CASES_MIN) return [];
     const text = `it has taken at least ${counted(amount, 'message')} beyond its ${key}`;
     return [{ symptom: 'lingering', amount, parts: [key], isFinal: true, text }];
@@ -90,7 +94,7 @@ function takenWithoutRoom(history: History): Obstacle[] {
 function additionsIn(
   messages: readonly Published[],
   { subjectOf }: History,
-): (report: Sighting, untilMs: number) => { messages: number; bytes: number } {
+): (report: Pick<Sighting, 'last'>, untilMs: number) => { messages: number; bytes: number } {
   const timesMs = messages.map(({ sentMs }) => sentMs);
   const [highest, totals] = [[0], [0]];
   for (const each of messages) {
@@ -105,9 +109,37 @@ function additionsIn(
   };
 }
 
-/** A stream keeps what it took under an earlier limit, and a replica may still apply one. */
-function configsBy(atMs: number, { periods }: History): Json[] {
-  return periods.filter(({ fromMs }) => fromMs <= atMs).map(({ facts }) => facts.config);
+/** Returns the most that a server can have counted on the subject of a refused message. */
+function subjectCountsIn(
+  messages: readonly Published[],
+  history: History,
+): (refused: Published, report: Sighting) => number {
+  const { subjectOf, disturbances } = history;
+  const bySubject = new Map<string | null, Published[]>();
+  for (const each of messages) getOrInsert(bySubject, subjectOf(each), () => []).push(each);
+  const counters = new Map(
+    Array.from(bySubject, ([subject, own]) => {
+      // These can have been stored after later ones.
+      const late = own.filter(
+        ({ seq, sentMs }) => seq === null && disturbances.isHeld(sentMs, sentMs),
+      );
+      return [subject, { addedTo: additionsIn(own, history), late: late.length }];
+    }),
+  );
+  return (refused, { first, last, messages: held }) => {
+    const own = counters.get(subjectOf(refused));
+    if (own === undefined) return 0;
+    const after = (seq: number): number =>
+      own.addedTo({ last: seq }, refused.refusedMs ?? Infinity).messages;
+    return own.late + after(held === 0 ? last : first - 1) + after(last);
+  };
+}
+
+/** Those that a replica can have applied between two times. */
+function configsBy(atMs: number, { periods }: History, sinceMs = -Infinity): Json[] {
+  return periods
+    .filter(({ fromMs, untilMs }) => fromMs <= atMs && sinceMs <= untilMs)
+    .map(({ facts }) => facts.config);
 }
 
 function isCalm(fromMs: number, untilMs: number, { disturbances }: History): boolean {

@@ -12,8 +12,6 @@ import { proven, type Obstacle } from './symptoms.js';
 
 /** Less than the headers of a delete marker take. */
 const MARKER_BYTES_MIN = 50;
-/** Servers take no shorter one. */
-const TIME_TO_LIVE_MIN_MS = 1_000;
 
 export interface Rules {
   /** The configurations that the stream may have had while it was read. */
@@ -183,10 +181,13 @@ function mayHaveExpired(
   { acknowledgedMs = Infinity }: Published,
   periods: readonly LimitPeriod[],
 ): boolean {
-  const ageMs = acknowledgedMs - sentMs;
-  return headers?.['Nats-TTL'] === undefined
-    ? periods.some(({ facts }) => ageMs >= limitOf(facts.config, 'max_age') / 1e6)
-    : ageMs >= TIME_TO_LIVE_MIN_MS;
+  const seconds = headers?.['Nats-TTL'];
+  if (seconds !== undefined) return sentMs + 1_000 * parseInt(seconds) <= acknowledgedMs;
+  return periods.some(
+    (period) =>
+      appliedFromMs(period, sentMs + limitOf(period.facts.config, 'max_age') / 1e6) <=
+      acknowledgedMs,
+  );
 }
 
 function refusingKeys(config: Json): Limit[] {

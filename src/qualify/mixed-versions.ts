@@ -65,7 +65,11 @@ export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): vo
       const found = { symptom, parts, amount: Math.ceil(ms / 1_000), isFinal: true };
       const when = `for ${duration(ms)} between two upgrades`;
       stream.mixedStalls.push({ ...found, text: `${when} ${text}${stall.how}` });
-    } else if (open.length > 0 || lapsesOf(part, span, stream).length > 0)
+    } else if (
+      open.length > 0 ||
+      lapsesOf(part, span, stream).length > 0 ||
+      (!isRequest(part) && hasPaused(part, span))
+    )
       stream.untested.push(MIXED_WORK);
     else if (isSteady && attempts.length === 0)
       stream.untested.push(kind === undefined ? MIXED_WORK : MIXED_KINDS);
@@ -82,6 +86,16 @@ function openRowOf({ attempts }: Part, { untilMs }: Span): Due[] {
   const row = attempts.filter(({ atMs }) => atMs > succeededMs);
   const isRecent = row.length < attempts.length && untilMs - startOf(row) < DELIVERED_WITHIN_MS;
   return isRecent ? [] : row;
+}
+
+/** Whether work has waited for long, even if it was done in the end. */
+function hasPaused({ attempts }: Part, { fromMs }: Span): boolean {
+  let dueMs = Infinity;
+  for (const { atMs, hasFailed } of attempts.toSorted((one, other) => one.atMs - other.atMs)) {
+    if (atMs - Math.max(dueMs, fromMs + AFTERMATH_MS) > LAPSES.apartMs) return true;
+    dueMs = hasFailed ? Math.min(dueMs, atMs) : Infinity;
+  }
+  return false;
 }
 
 function startOf(row: readonly Due[]): number {

@@ -1,5 +1,6 @@
 /** What runs with `streams` did not test, for the last line of a pass. */
 import { getOrInsert } from '../base/collections.js';
+import type { Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { counted, grouped, listed } from '../base/text.js';
 import {
@@ -139,6 +140,9 @@ export function untestedOf(
       ({ id, changedNothing }) =>
         changedNothing === true && !plan.isGenerated && planned.get(id)!.streams.includes(name),
     );
+    const configs: Json[] = [config];
+    for (const { action } of faults.map(({ id }) => planned.get(id)!))
+      if (action.kind === 'update') configs.push({ ...configs.at(-1), ...action.changes });
     const wasDeposed = faults.some(({ deposed }) => deposed?.includes(name));
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
@@ -161,7 +165,9 @@ export function untestedOf(
       hasHeld && read.some(({ missed }) => missed > 0) && SKIPPED,
       hasHeld && read.some(({ repeated }) => repeated > 0) && REPEATED,
       !hasRemoved && removesMessages({ facts: factsOfConfig(config) }) && 'the limits',
-      refusingLimits(config).has(FULL) && (result?.refusedAsFull ?? 0) === 0 && WHEN_FULL,
+      configs.some((each) => refusingLimits(each).has(FULL)) &&
+        (result?.refusedAsFull ?? 0) === 0 &&
+        WHEN_FULL,
       hasRemoved &&
         (hasSources(config) || isSet(config['subject_delete_marker_ttl'])) &&
         EARLY_LOSS,

@@ -11,7 +11,7 @@ import { listed } from '../../base/text.js';
 import { API_ERROR } from '../../nats/assumptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { changedKeys, differs, isQueue, replicasOf } from '../config.js';
+import { changedKeys, differs, isQueue, replicasOf, withoutKeys } from '../config.js';
 import type { Obstacle } from '../symptoms.js';
 import { changedSettings, wantedSettings } from './consumer-changes.js';
 import type { Changeable, Client, Context, Workload } from './workload.js';
@@ -195,7 +195,7 @@ class Lifecycle implements Client {
     const sent =
       kind === 'stream'
         ? { subjects, storage: 'file', num_replicas: this.#replicas }
-        : { ack_policy: 'explicit' };
+        : { ack_policy: 'explicit', deliver_policy: 'all' };
     this.#assets.push({ kind, name, sent, states: [null] });
     return this.#assets.at(-1)!;
   }
@@ -205,7 +205,11 @@ class Lifecycle implements Client {
     this.#kind = `${state === null ? 'delete' : isNew ? 'create' : 'update'} a ${asset.kind}`;
     asset.states.push(state);
     if (state === null) await this.#delete(asset);
-    else asset.answer = objectOf((await this.#put(asset, state, isNew))['config']);
+    else
+      asset.answer = withFirstDefaults(
+        objectOf((await this.#put(asset, state, isNew))['config']),
+        asset,
+      );
     asset.states = [state];
   }
 
@@ -224,6 +228,11 @@ class Lifecycle implements Client {
       ? admin.deleteExisting(name, null)
       : admin.deleteExisting(stream, name);
   }
+}
+
+/** An update changes no default, but that of `max_ack_pending` follows the limits of the stream. */
+function withFirstDefaults(latest: Json, { answer = {} }: Asset): Json {
+  return { ...latest, ...withoutKeys(answer, (key) => key === 'max_ack_pending') };
 }
 
 function oldestOf(kind: Asset['kind'], assets: readonly Asset[]): Asset | undefined {

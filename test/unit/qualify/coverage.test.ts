@@ -238,6 +238,9 @@ describe('not tested', () => {
     const streams = [{ config: { name: 'A', max_msgs: 9, discard: 'new' } }];
     expect(untested(streams, []).get('A')).toContain('the refusals');
     expect(untested(streams, [], 1).get('A')).not.toContain('the refusals');
+    expect(untested([A], [[{ update: { max_msgs: 9, discard: 'new' } }, 'A']]).get('A')).toContain(
+      'the refusals',
+    );
   });
 
   it('by several runs includes what no run tests, and only one had', () => {

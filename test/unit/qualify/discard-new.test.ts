@@ -62,3 +62,48 @@ it('nothing counts while a fault is in effect', () => {
   disturbances.upset('kill', 0, true);
   expect([0.5, 1.2].flatMap((factor) => symptomsOf(1, factor, disturbances))).toEqual([]);
 });
+
+/** One message a second, of which the stream takes those on `a`, and keeps them. */
+function symptomsUnder(
+  configs: readonly object[],
+  subjectAt: (second: number) => string,
+): string[] {
+  const ledger = new Ledger(0);
+  const refused: Refused[] = [];
+  const reports = Array.from({ length: 30 }, (_, second): Sighting => {
+    const atMs = 1_000 * second;
+    const message = ledger.add(subjectAt(second), SIZE, atMs);
+    if (message.subject === 'a') ledger.acknowledge(message, ledger.acknowledged.size + 1);
+    else
+      refused.push({
+        message: Object.assign(message, { refusedMs: atMs }),
+        response: 'maximum messages exceeded',
+        isOriginal: false,
+      });
+    return { first: 1, last: ledger.acknowledged.size, messages: ledger.acknowledged.size, atMs };
+  });
+  const periods = configs.map((config, at) => ({
+    facts: factsOfConfig({ name: 'S', discard: 'new', ...config }),
+    fromMs: 5_000 * at,
+    untilMs: at + 1 < configs.length ? 5_000 * (at + 1) : Infinity,
+  }));
+  return misappliedLimits({
+    messages: ledger.messages,
+    refused,
+    subjectOf: ({ subject }) => subject,
+    sightings: new Map([['n1', reports]]),
+    periods,
+    disturbances: new Disturbances(),
+  }).map(({ symptom }) => symptom);
+}
+
+it('a full subject does not excuse the refusals of an empty one', () => {
+  const config = { discard_new_per_subject: true, max_msgs_per_subject: 5 };
+  expect(symptomsUnder([config], (second) => (second < 5 ? 'a' : 'b'))).toEqual(['unavailable']);
+});
+
+it('a stream may keep more than a lowered limit, but take no more', () => {
+  const configs = [{ max_msgs: 100 }, { max_msgs: 2 }];
+  expect(symptomsUnder(configs, (second) => (second < 5 ? 'a' : 'b'))).toEqual([]);
+  expect(symptomsUnder(configs, () => 'a')).toEqual(['lingering']);
+});

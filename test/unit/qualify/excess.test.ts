@@ -259,20 +259,27 @@ it.each([
 );
 
 it.each([
-  [5_000, ['max_msgs']],
-  [7_000, []],
+  ['a longer max_age', { maxAge: 8e9 }, ['max_msgs']],
+  ['a shorter max_age', { maxAge: 6e9 }, []],
+  ['a max_age that was removed before', { maxAge: 6e9, untilMs: 2_000 }, ['max_msgs']],
+  ['a longer time to live', { headers: { 'Nats-TTL': '8s' } }, ['max_msgs']],
+  ['a shorter time to live', { headers: { 'Nats-TTL': '6s' } }, []],
 ])(
-  'a replica holds two messages that are %i ms apart, with room for one for 6 s: %j',
-  (apartMs, parts) => {
-    const config = { name: 'S', discard: 'new', max_msgs: 1, max_age: 6e9 };
+  'a replica with room for one message holds two that are 7 s apart, with %s',
+  (_, given, parts) => {
+    const { maxAge, untilMs, headers } = { maxAge: 0, untilMs: 7_500, headers: {}, ...given };
+    const config = { name: 'S', discard: 'new', max_msgs: 1 };
     const ledger = new Ledger(0);
     const held = new Map(
-      [0, apartMs].map((atMs, at) => [
+      [0, 7_000].map((atMs, at) => [
         at + 1,
-        Object.assign(ledger.add('a', 16, atMs), { acknowledgedMs: atMs }),
+        Object.assign(ledger.add('a', 16, atMs), { acknowledgedMs: atMs, headers }),
       ]),
     );
-    const periods = [{ facts: factsOfConfig(config), fromMs: 0, untilMs: Infinity }];
+    const periods = [
+      { facts: factsOfConfig({ ...config, max_age: maxAge }), fromMs: 0, untilMs },
+      { facts: factsOfConfig(config), fromMs: untilMs, untilMs: Infinity },
+    ];
     const found = excessIn([{ server: 'n1', held, upTo: 2 }], {
       ...RULES,
       configs: [config],

@@ -211,6 +211,11 @@ it.each([
   expect([...new Set(stream.untested)]).toEqual(untested);
 });
 
+it.each<Part>(['delivery', 'mirror'])('a pause of the %s that has ended is named', (part) => {
+  expect(noted(runOf(part, { pause: [10, 30] })[0], 0, 40_000)).toEqual([[], MIXED_WORK]);
+  expect(noted(runOf(part, { pause: [0, 0] })[0], 0, 40_000)).toEqual([[]]);
+});
+
 it('work that is not tried is named', () => {
   const [stream] = runOf('load', { idleFrom: 10 });
   expect(isAwaited(stream, { fromMs: 20_000, untilMs: 35_000 }, 40_000)).toBe(false);

@@ -60,29 +60,34 @@ it.each([
   [{ max_waiting: 512 }, []],
   [{ filter_subject: 'a' }, ['outdated']],
   [{ mem_storage: true }, ['outdated']],
-])('the servers add %j to each consumer, also in their answer: %j', async (added, symptoms) => {
-  const stored = new Map<string, Json>();
-  const put = (config: Json): Json => (stored.set(textOf(config['name']), config), { config });
-  const client = lifecycle.clientOf({
-    stream: 'S',
-    configs: () => [{ name: 'S', num_replicas: 1 }],
-    consumers: () => [],
-    disturbances: { areOn: false },
-    inventory: {
-      copiesOf: (stream: string, consumer: string | null) =>
-        new Map([stored.get(consumer ?? stream)].flatMap((each) => (each ? [['n1', each]] : []))),
-    },
-    admin: {
-      createStream: put,
-      updateStream: put,
-      createDurable: (_: string, config: Json) =>
-        put({ ...config, ...added, name: config['durable_name'] }),
-      deleteExisting: (stream: string, consumer: string | null) =>
-        stored.delete(consumer ?? stream),
-    },
-  } as unknown as Context);
-  expect(await client.load!.step()).toBeNull();
-  expect([...new Set((await client.audit({} as Seen)).map(({ symptom }) => symptom))]).toEqual(
-    symptoms,
-  );
-});
+  [{ deliver_policy: 'new' }, ['outdated']],
+  [{ max_deliver: 1 }, ['outdated']],
+])(
+  'the servers add %j at each update of a consumer, also in their answer: %j',
+  async (added, symptoms) => {
+    const stored = new Map<string, Json>();
+    const put = (config: Json): Json => (stored.set(textOf(config['name']), config), { config });
+    const client = lifecycle.clientOf({
+      stream: 'S',
+      configs: () => [{ name: 'S', num_replicas: 1 }],
+      consumers: () => [],
+      disturbances: { areOn: false },
+      inventory: {
+        copiesOf: (stream: string, consumer: string | null) =>
+          new Map([stored.get(consumer ?? stream)].flatMap((each) => (each ? [['n1', each]] : []))),
+      },
+      admin: {
+        createStream: put,
+        updateStream: put,
+        createDurable: (_: string, config: Json, isUpdate: boolean) =>
+          put({ max_deliver: -1, ...config, ...(isUpdate && added), name: config['durable_name'] }),
+        deleteExisting: (stream: string, consumer: string | null) =>
+          stored.delete(consumer ?? stream),
+      },
+    } as unknown as Context);
+    expect(await client.load!.step()).toBeNull();
+    expect([...new Set((await client.audit({} as Seen)).map(({ symptom }) => symptom))]).toEqual(
+      symptoms,
+    );
+  },
+);
