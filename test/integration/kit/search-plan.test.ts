@@ -1498,3 +1498,16 @@ describe('a new message follows a kill', () => {
     expect(newInputsIn(steps).map(({ atMs }) => atMs)).toEqual([0, 2, 6]);
   });
 });
+
+it.each([
+  ['rollingRestart', 5],
+  ['sigterm', 4],
+] as const)('a %s is followed by another message than the duplicate %i', (fault, seq) => {
+  const messages = work([1, 1], 'serial', () => 0);
+  const steps = stepsOf(messages).map((step) =>
+    step.seq === seq ? { ...step, among: 'duplicates' as const } : step,
+  );
+  expect(pointsOf(baselineOf(messages, { steps }), fault)).toContainEqual(
+    expect.objectContaining({ amidMessages: true, hold: seq + 1 }),
+  );
+});

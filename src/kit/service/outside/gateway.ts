@@ -118,12 +118,17 @@ async function forward(
   sent.end(given.body);
   const response = await head;
   if (process.isEnded) return 'broken';
-  const isServed = typeof response !== 'string' && response.head.statusCode! < 500;
+  const isServed = typeof response !== 'string' && !isFailure(response.head.statusCode!);
   const streamed = isServed && response.lengthMs > STREAMED_AFTER_MS && { isStreamed: true };
   const rejection = isServed && response.head.statusCode! >= 400 && { isRejection: true };
   const kind = isServed ? 'reply' : 'error';
   const passes = observer.finish({ ...step, ...streamed, ...rejection, kind }, { isOpen: true });
   return passes ? response : 'broken';
+}
+
+/** With "429 Too Many Requests" a service puts the work off, as with 503. */
+function isFailure(status: number): boolean {
+  return status >= 500 || status === 429;
 }
 
 async function readWhole(head: IncomingMessage): Promise<Whole | Failure> {

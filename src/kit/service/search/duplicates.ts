@@ -22,12 +22,16 @@ export function withDuplicates(
   steps: readonly TimedStep[],
   streams: readonly KnownStream[],
 ): TimedStep[] {
-  const marked = new Set(
+  const marks = new Map(
     kindsWithDuplicates(steps, streams).flatMap(({ equals, hasSingles }) =>
-      equals.flatMap((keys) => keys.slice(hasSingles ? 0 : 1)),
+      equals.flatMap((keys) =>
+        keys
+          .map((key, at) => [key, { among: at === 0 ? 'originals' : 'duplicates' }] as const)
+          .slice(hasSingles ? 0 : 1),
+      ),
     ),
   );
-  return steps.map((step) => (marked.has(keyOf(step)) ? { ...step, isDuplicate: true } : step));
+  return steps.map((step) => ({ ...step, ...marks.get(keyOf(step)) }));
 }
 
 /** The kinds whose points meet messages that have a duplicate, in words. */
@@ -41,15 +45,16 @@ export function repairedKinds(
 }
 
 function kindsWithDuplicates(steps: readonly TimedStep[], streams: readonly KnownStream[]): Kind[] {
-  // The repetition of a request that has failed is work.
   const failed = new Set(
     steps.filter(({ kind, isRejection }) => kind === 'error' || isRejection).map(keyOf),
   );
-  const served = inputsIn(steps).filter((step) => !failed.has(keyOf(step)));
-  return sitesIn(served, streams).flatMap(({ where, steps: own }) => {
-    const all = Array.from(groupBy(own, contentOf).values(), (each) => [
-      ...new Set(each.map(keyOf)),
-    ]);
+  return sitesIn(inputsIn(steps), streams).flatMap(({ where, steps: own }) => {
+    const all = [...groupBy(own, contentOf).values()].flatMap((each) => {
+      const keys = [...new Set(each.map(keyOf))];
+      // A request that has failed is no original, but a duplicate may be rejected.
+      const first = keys.findIndex((key) => !failed.has(key));
+      return first < 0 ? [] : [keys.slice(first)];
+    });
     const equals = all.filter(({ length }) => length > 1);
     // If all are equal, their content is not what tells them apart.
     if (equals.length === 0 || all.length === 1) return [];

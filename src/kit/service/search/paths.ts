@@ -19,6 +19,7 @@ export interface Path extends Site<TimedStep> {
 }
 
 const UNANSWERED = ' without an answer';
+const EQUALS = { originals: ' before a duplicate', duplicates: ' for a duplicate' };
 const ENDINGS: Readonly<Partial<Record<StepKind, string>>> = {
   nak: ' before a nak',
   term: ' before a term',
@@ -40,7 +41,7 @@ export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Pat
   const rankOf = ({ steps: [first], ends: [end], isUnanswered }: Path): number =>
     isUnanswered || (end !== undefined && endingOf(end) !== '')
       ? 2
-      : Number(first!.isDuplicate === true);
+      : Number(first!.among !== undefined);
   return partsOf(site, suffixOf)
     .map((part, _, { length }) => {
       const keys = new Set(part.steps.map(deliveryKey));
@@ -95,8 +96,8 @@ export function deliveryName({ label, attempt = 1 }: Step): string {
 
 /** The words for the path that this step ends. Empty: a first delivery that went well. */
 export function pathSuffix(step: Step): string {
-  const { attempt = 1, isDuplicate = false } = step;
-  const again = attempt > 1 ? ' in a redelivery' : isDuplicate ? ' for a duplicate' : '';
+  const { attempt = 1, among } = step;
+  const again = attempt > 1 ? ' in a redelivery' : among === undefined ? '' : EQUALS[among];
   return `${portSuffix(step)}${again}${endingOf(step)}`;
 }
 

@@ -21,6 +21,7 @@ export function alsoAmidMessages(find: PointFinder): PointFinder {
     const planned = goals.flatMap(({ points }) => points.filter(({ at }) => at === 'idle'));
     const idle = [
       ...planned,
+      ...planned.flatMap((point) => beforeUsual(point, baseline)),
       // A shutdown may forget one consumer or subscription, so each gets the first message of one.
       ...baseline.services.flatMap((each) =>
         idleBeforeEach(sourcesIn(inputsIn(each.steps), baseline.streams), each, planned, baseline),
@@ -43,11 +44,41 @@ export function amidLameDuck(find: PointFinder): PointFinder {
     if ('cause' in goals || !baseline.services.every((each) => missesNothing(each, baseline)))
       return goals;
     const amid = (point: Point): Point => {
-      const { hold = Infinity } = withHold({ fault: 'rollingRestart', ...point }, baseline);
+      const { hold: first = Infinity } = withHold({ fault: 'rollingRestart', ...point }, baseline);
+      const hold = usualFrom(first, baseline);
       return hold + 2 <= baseline.sentByTest ? { ...point, hold, amidMessages: true } : point;
     };
     return goals.map((goal) => ({ ...goal, points: goal.points.map(amid) }));
   };
+}
+
+/** The same idle point a little later, if the message that follows it would show no harm. */
+function beforeUsual(point: Point, baseline: Baseline): Point[] {
+  const { services, sends, sentByTest } = baseline;
+  const first = point.hold ?? withHold({ fault: 'sigterm', ...point }, baseline).hold ?? Infinity;
+  const hold = usualFrom(first, baseline);
+  if (hold === first || hold >= sentByTest) return [];
+  const { name, steps } = services.find((each) => each.name === point.service)!;
+  const numberOf = numbersOf(services, sends);
+  const nth = inputsIn(steps).filter((step) => (numberOf(step) ?? Infinity) < hold).length;
+  return nth === 0 ? [] : [{ service: name, at: 'idle', nth, hold }];
+}
+
+/** The first of the test's messages from this one on that has no duplicate, and that no service rejects or gives up. */
+function usualFrom(first: number, { services, sends }: Baseline): number {
+  const numberOf = numbersOf(services, sends);
+  const unusual = new Set(
+    services
+      .flatMap(({ steps }) => steps)
+      .filter(
+        ({ among, isRejection, kind }) =>
+          among !== undefined || isRejection === true || kind === 'term',
+      )
+      .map(numberOf),
+  );
+  let number = first;
+  while (unusual.has(number)) number++;
+  return number;
 }
 
 /** Whether each of its messages comes again if it is away. */

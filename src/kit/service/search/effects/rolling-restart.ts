@@ -18,6 +18,7 @@ import {
   type Observed,
   type Proof,
 } from '../injection.js';
+import { Absences } from './absence.js';
 
 export const AFTER_NOTICE = 'a message after a lame-duck notice';
 
@@ -68,6 +69,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     for (const { group } of hit) left.add(group);
     for (const name of away) single.add(name);
     const counts = movers.map(({ proxies }) => proxies.connections);
+    using absences = new Absences(movers, services);
     const unwarned = movers.filter(({ group }) => !warned.has(group));
     if (on.point.amidMessages === true && unwarned.length > 0 && away.length === 0) {
       for (const { group } of unwarned) warned.add(group);
@@ -75,7 +77,9 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     }
     await asHarness(servers.stopForRestart(server));
     const sinceMs = Date.now();
-    await Promise.all(movers.map((service, at) => untilMoved(service, counts[at]!, server, on)));
+    await Promise.all(
+      movers.map((service, at) => untilMoved(service, counts[at]!, { server, absences }, on)),
+    );
     // That message or its ack may have been lost with the connection.
     if (warned.size > 0) on.helpNow();
     for (const [at, service] of movers.entries()) {
@@ -195,26 +199,27 @@ function secondMoveOf(service: string): string {
 }
 
 /** Waits until it has as many connections as before. Errors: checkFailed, timeout. */
-function untilMoved(service: Service, count: number, server: string, on: Injection): Promise<void> {
+function untilMoved(
+  service: Service,
+  count: number,
+  { server, absences }: { server: string; absences: Absences },
+  on: Injection,
+): Promise<void> {
   const { parts } = on;
   const { name, proxies } = service;
   const before = proxies.refusals.get(server)!;
   const fromMs = Date.now();
   return parts.patience.until(`${name} to move to another server`, { within: MOVE_WITHIN }, () => {
+    requireRecovery(
+      absences.longestMsOf(service),
+      `${name} had no connection in the restart of ${server}`,
+      on,
+    );
     const attempts = proxies.refusals.get(server)! - before;
     const open = proxies.connected.includes(server) ? 0 : proxies.connections;
     // It may have closed one of its connections on purpose.
     const isContent = open > 0 && attempts === 0 && Date.now() - fromMs > RECONNECT_MS;
     if (open >= count || isContent || !service.isUp || parts.signal.aborted) return MET;
-    const isUnserved = [service, ...siblingsOf(service, on.services)].every(
-      (each) => each.server() === null,
-    );
-    if (isUnserved)
-      requireRecovery(
-        Date.now() - fromMs,
-        `${name} had no connection while ${server} was away`,
-        on,
-      );
     const tried =
       attempts === 0
         ? 'is closed, and has tried no server since'

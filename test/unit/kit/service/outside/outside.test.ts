@@ -253,3 +253,22 @@ it('fetch says that no service has the port, or that nothing listens', async () 
     `waited 1ms for a response to GET /a; last seen: nothing listens on port ${api.port}`,
   );
 });
+
+it.each([
+  [200, 'reply', undefined],
+  [409, 'reply', true],
+  [429, 'error', undefined],
+  [503, 'error', undefined],
+])(
+  'the status %i ends a request with a %s. It is a rejection: %s',
+  async (status, kind, isRejection) => {
+    await using test = setUp();
+    const api = await test.outside.addFrontDoor();
+    await test.give(`${api.port}`);
+    const server = createHttpServer((_, out) => out.writeHead(status).end());
+    await using _shop = await Listener.open(server, api.port);
+    expect((await api.fetch('/')).status).toBe(status);
+    const end = test.traffic.steps.at(-1)!;
+    expect([end.kind, end.isRejection]).toEqual([kind, isRejection]);
+  },
+);

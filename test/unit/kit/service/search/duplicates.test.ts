@@ -24,13 +24,7 @@ function placesByPath(given: readonly TimedStep[]): (readonly number[])[] {
 it.each([
   ['abcd', [[1, 2, 3, 4]]],
   ['aaaa', [[1, 2, 3, 4]]],
-  [
-    'aabc',
-    [
-      [3, 4],
-      [1, 2],
-    ],
-  ],
+  ['aabc', [[3, 4], [1], [2]]],
   [
     'abab',
     [
@@ -42,12 +36,22 @@ it.each([
   expect(placesByPath(handle(bodies))).toEqual(places);
 });
 
+it.each([
+  [1, [undefined, undefined]],
+  [2, ['originals', 'duplicates']],
+])('of two equal messages, number %i is rejected: %j', (seq, marks) => {
+  const steps = handle('aabc').map((step) => ({ ...step, isRejection: step.seq === seq }));
+  expect(
+    inputsIn(withDuplicates(steps, []))
+      .slice(0, 2)
+      .map(({ among }) => among),
+  ).toEqual(marks);
+});
+
 it('a redelivery is no duplicate', () => {
   const steps = handle('abc');
   const again = { ...steps[0]!, attempt: 2, atMs: 9 };
-  expect(withDuplicates([...steps, again], []).filter(({ isDuplicate }) => isDuplicate)).toEqual(
-    [],
-  );
+  expect(withDuplicates([...steps, again], []).filter(({ among }) => among)).toEqual([]);
 });
 
 it('no drawn message of the usual path has a duplicate, unless a pass says so', () => {
