@@ -21,7 +21,7 @@ export interface History {
   readonly subjectOf: (message: Published) => string | null;
   readonly sightings: Sightings;
   readonly periods: readonly LimitPeriod[];
-  readonly disturbances: Pick<Disturbances, 'isStruck' | 'isHeld'>;
+  readonly disturbances: Pick<Disturbances, 'isStruck' | 'isHeld' | 'passedUntilMs'>;
 }
 
 /** @param history  of a stream that stores only what is published to it, so no copies and no markers */
@@ -96,14 +96,12 @@ function additionsIn(
   { subjectOf }: History,
 ): (report: Pick<Sighting, 'last'>, untilMs: number) => { messages: number; bytes: number } {
   const timesMs = messages.map(({ sentMs }) => sentMs);
-  const [highest, totals] = [[0], [0]];
-  for (const each of messages) {
-    highest.push(Math.max(highest.at(-1)!, each.seq ?? 0));
+  const upTo = prefixesOf(messages);
+  const totals = [0];
+  for (const each of messages)
     totals.push(totals.at(-1)! + bytesOf(each, subjectOf(each)) + RECORD_BYTES.file);
-  }
   return ({ last }, untilMs) => {
-    // All that follow the last acknowledged message of the report, so the unanswered ones too.
-    const from = countBelow(highest, highest[countBelow(highest, last + 1) - 1]!);
+    const from = upTo(last);
     const to = Math.max(from, countBelow(timesMs, untilMs + 1));
     return { messages: to - from, bytes: totals[to]! - totals[from]! };
   };
@@ -117,22 +115,36 @@ function subjectCountsIn(
   const { subjectOf, disturbances } = history;
   const bySubject = new Map<string | null, Published[]>();
   for (const each of messages) getOrInsert(bySubject, subjectOf(each), () => []).push(each);
+  const upTo = prefixesOf(messages);
   const counters = new Map(
     Array.from(bySubject, ([subject, own]) => {
-      // These can have been stored after later ones.
-      const late = own.filter(
-        ({ seq, sentMs }) => seq === null && disturbances.isHeld(sentMs, sentMs),
+      const addedTo = additionsIn(
+        own.filter(({ seq }) => seq !== null),
+        history,
       );
-      return [subject, { addedTo: additionsIn(own, history), late: late.length }];
+      const openMs = own.flatMap(({ seq, sentMs }) => (seq === null ? sentMs : []));
+      return [subject, { addedTo, openMs, passedMs: openMs.map(disturbances.passedUntilMs) }];
     }),
   );
   return (refused, { first, last, messages: held }) => {
     const own = counters.get(subjectOf(refused));
     if (own === undefined) return 0;
-    const after = (seq: number): number =>
-      own.addedTo({ last: seq }, refused.refusedMs ?? Infinity).messages;
-    return own.late + after(held === 0 ? last : first - 1) + after(last);
+    const { refusedMs = Infinity } = refused;
+    const after = (seq: number): number => {
+      // An unanswered message is not stored behind one that was sent much later.
+      const passed = countBelow(own.passedMs, messages[upTo(seq) - 1]?.sentMs ?? -Infinity);
+      const open = Math.max(0, countBelow(own.openMs, refusedMs + 1) - passed);
+      return own.addedTo({ last: seq }, refusedMs).messages + open;
+    };
+    return after(held === 0 ? last : first - 1) + after(last);
   };
+}
+
+/** Returns how many of the first messages are known to lie at or before a sequence, if they are stored. */
+function prefixesOf(messages: readonly Published[]): (seq: number) => number {
+  const highest = [0];
+  for (const { seq } of messages) highest.push(Math.max(highest.at(-1)!, seq ?? 0));
+  return (seq) => countBelow(highest, highest[countBelow(highest, seq + 1) - 1] ?? 0);
 }
 
 /** Those that a replica can have applied between two times. */

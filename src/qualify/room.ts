@@ -159,7 +159,7 @@ export class Room {
   get fullFromMs(): number {
     const { ledger, origin, subjectOf, hasMarkers } = this.#stream;
     const ofEach = RECORD_BYTES.file + (hasMarkers ? MARKER_BYTES : 0);
-    const periods = this.#stream.periods(0);
+    const periods = this.#stream.periods(Infinity);
     let fromMs = Infinity;
     let [messages, bytes] = [0, 0];
     for (const each of ledger.messages) {
@@ -169,7 +169,9 @@ export class Room {
       messages++;
       bytes += bytesOf(each, subject) + ofEach;
       const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
-      for (const period of periods.filter(({ facts }) => mayRefuse(facts.config, usage)))
+      for (const period of periods.filter(
+        ({ facts, untilMs }) => each.sentMs <= untilMs && mayRefuse(facts.config, usage),
+      ))
         fromMs = Math.min(fromMs, Math.max(each.sentMs, period.fromMs));
       if (fromMs <= each.sentMs) break;
     }
@@ -225,13 +227,12 @@ export class Room {
   tooLargeFromMs(messages: readonly Published[]): number {
     const stored = messages.filter(({ seq, isRejected }) => seq !== null || isRejected !== true);
     return minOf(
-      this.#stream
-        .periods(0)
-        .flatMap(({ facts, fromMs }) =>
-          stored
-            .filter(({ size, headerBytes = 0 }) => size + headerBytes > sizeMaxOf(facts.config))
-            .map(({ sentMs }) => Math.max(sentMs, fromMs)),
-        ),
+      this.#stream.periods(Infinity).flatMap(({ facts, fromMs, untilMs }) =>
+        stored
+          .filter(({ sentMs }) => sentMs <= untilMs)
+          .filter(({ size, headerBytes = 0 }) => size + headerBytes > sizeMaxOf(facts.config))
+          .map(({ sentMs }) => Math.max(sentMs, fromMs)),
+      ),
     );
   }
 

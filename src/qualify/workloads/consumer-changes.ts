@@ -51,7 +51,7 @@ export function changedSettings(reported: Json, wanted: Json, sent: Json): strin
   const isComparable = (key: string): boolean =>
     OPTIONAL.includes(key) ||
     key in sent ||
-    (key in wanted && (key in reported || [...LIMITS, 'max_waiting'].includes(key)));
+    (key in wanted && (key in reported || [...LIMITS, 'max_waiting', 'ack_wait'].includes(key)));
   return Object.keys({ ...wanted, ...reported }).filter(
     (key) =>
       key !== 'num_replicas' && isComparable(key) && differs(key, reported[key], wanted[key]),

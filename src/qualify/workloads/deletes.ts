@@ -231,7 +231,7 @@ class Deletes implements Client {
       this.#read === null ? [] : kept().filter(({ seq }) => seq! <= last);
     const oldest = upTo(Math.min(this.#oldestDeleted, this.#oldestPurged));
     if (oldest.length > PURGED_AT_END) this.#spared ??= subjectOf(oldest[0]!);
-    await this.#purgeBelow((oldest[PURGED_AT_END] ?? known[0]!).seq!, null);
+    await this.#purgeFirst(oldest, known[0]!, null);
     const bySubject = new Map<string | null, Published[]>();
     for (const each of upTo(this.#oldestDeleted))
       getOrInsert(bySubject, subjectOf(each), () => []).push(each);
@@ -241,16 +241,31 @@ class Deletes implements Client {
     const own = turns[this.#rounds % turns.length] ?? [];
     this.#oldestPurged = Math.min(this.#oldestPurged, own[0]?.seq ?? Infinity);
     const subject = subjectOf(own[0] ?? known[this.#rounds % known.length]!);
-    await this.#purgeBelow((own[PURGED_AT_END] ?? known[0]!).seq!, subject);
+    await this.#purgeFirst(own, known[0]!, subject);
   }
 
-  /** If that sequence goes too, no later purge may cover it, so that the next reading judges it. */
-  async #purgeBelow(seq: number, subject: string | null): Promise<void> {
+  /**
+   * If it removes one too many or too few, no later purge may cover that one, so that the next reading judges it.
+   *
+   * @param oldest  of all messages. With too few candidates the purge ends there, and removes nothing.
+   */
+  async #purgeFirst(
+    candidates: readonly Published[],
+    oldest: Published,
+    subject: string | null,
+  ): Promise<void> {
     const { admin, stream } = this.#context;
+    const [last, next] = candidates.slice(PURGED_AT_END - 1);
+    // A hole beside the bound hides an error of one, so the bound touches each neighbour in turn.
+    const seq =
+      next === undefined ? oldest.seq! : this.#rounds % 2 === 0 ? next.seq! : last!.seq! + 1;
     const wasHeld = (await admin.messageAt(stream, seq)) !== null;
     await this.#untilAnswered(() => this.#purge(seq, subject));
     if (wasHeld && (await admin.messageAt(stream, seq)) === null)
       this.#oldestDeleted = Math.min(this.#oldestDeleted, seq);
+    for (const purged of candidates.slice(0, PURGED_AT_END).map((each) => each.seq!))
+      if (purged < seq && (await admin.messageAt(stream, purged)) !== null)
+        this.#oldestDeleted = Math.min(this.#oldestDeleted, purged);
   }
 
   /** Deletes or erases a message from before the end of the faults, once a reading has shown it. */

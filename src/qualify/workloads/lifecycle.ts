@@ -18,6 +18,7 @@ import type { Changeable, Client, Context, Workload } from './workload.js';
 
 /** With this many streams and consumers beside the oldest ones, one is deleted before another is created. */
 const LIVING_MAX = 4;
+const PENDING = 'max_ack_pending';
 
 export const lifecycle: Workload = {
   topic: 'changes of consumers',
@@ -205,12 +206,17 @@ class Lifecycle implements Client {
     this.#kind = `${state === null ? 'delete' : isNew ? 'create' : 'update'} a ${asset.kind}`;
     asset.states.push(state);
     if (state === null) await this.#delete(asset);
-    else
-      asset.answer = withFirstDefaults(
-        objectOf((await this.#put(asset, state, isNew))['config']),
-        asset,
-      );
+    else this.#noteAnswer(asset, objectOf((await this.#put(asset, state, isNew))['config']));
     asset.states = [state];
+  }
+
+  /** An update changes no default, but that of `max_ack_pending` follows the limits of the stream. */
+  #noteAnswer(asset: Asset, latest: Json): void {
+    const limits = new Set(
+      this.#context.configs().map((each) => numberOf(objectOf(each['consumer_limits'])[PENDING])),
+    );
+    const kept = withoutKeys(asset.answer ?? {}, (key) => key === PENDING && limits.size > 1);
+    asset.answer = { ...latest, ...kept };
   }
 
   #put({ kind, name, sent }: Asset, description: string, isNew: boolean): Promise<Json> {
@@ -228,11 +234,6 @@ class Lifecycle implements Client {
       ? admin.deleteExisting(name, null)
       : admin.deleteExisting(stream, name);
   }
-}
-
-/** An update changes no default, but that of `max_ack_pending` follows the limits of the stream. */
-function withFirstDefaults(latest: Json, { answer = {} }: Asset): Json {
-  return { ...latest, ...withoutKeys(answer, (key) => key === 'max_ack_pending') };
 }
 
 function oldestOf(kind: Asset['kind'], assets: readonly Asset[]): Asset | undefined {

@@ -20,3 +20,25 @@ it.each([
   const state = { messages: sizes.length, bytes: 8_000 };
   expect(new Room(stream).takes({ subject: 'a', size: 16 }, state)).toBe(hasRoom);
 });
+
+it.each([
+  [1_500, Infinity],
+  [2_500, 2_000],
+])(
+  'a limit of two messages that is removed at %i ms can refuse one from %d ms on',
+  (untilMs, fromMs) => {
+    const ledger = new Ledger(0);
+    for (const atMs of [0, 1_000, 2_000]) ledger.add('a', 16, atMs);
+    const periods = () => [
+      { facts: { config: { discard: 'new', max_msgs: 2 } }, fromMs: 0, untilMs },
+    ];
+    const stream = {
+      ledger,
+      periods,
+      origin: null,
+      publisher: { refused: [] },
+      subjectOf: () => 'a',
+    };
+    expect(new Room(stream as unknown as TestedStream).fullFromMs).toBe(fromMs);
+  },
+);

@@ -213,6 +213,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['refuses purges', 'unavailable', { workloads: ['deletes'] }],
   ['ignores late purges of all subjects', 'revived', LATE_PURGES],
   ['ignores late purges of one subject', 'revived', LATE_PURGES],
+  ['ends late purges of all subjects one too soon', 'revived', LATE_PURGES],
   ['once purges one more of all subjects', 'lost', LATE_PURGES],
   ['once purges one more of one subject', 'lost', LATE_PURGES],
   ['finds an old message only at the second attempt', 'misreported', LATE_PURGES],

@@ -202,6 +202,8 @@ export class Model {
     return this.#ask(() => {
       const kind = filter === undefined ? 'all subjects' : 'one subject';
       if (this.#overSeq < Infinity && this.#has(`ignores late purges of ${kind}`)) return;
+      if (this.#overSeq < Infinity && this.#has(`ends late purges of ${kind} one too soon`))
+        below--;
       if (this.isLossy && filter === undefined && this.#has('forgets a purge in a fault')) return;
       for (const { seq, subject } of this.messages.values())
         if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
@@ -210,6 +212,7 @@ export class Model {
         this.#overSeq < Infinity &&
         length > 1 &&
         !this.isDamaged &&
+        this.messages.has(below) &&
         this.#has(`once purges one more of ${kind}`)
       )
         this.messages.delete(below);

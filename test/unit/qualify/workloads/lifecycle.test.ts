@@ -62,6 +62,7 @@ it.each([
   [{ mem_storage: true }, ['outdated']],
   [{ deliver_policy: 'new' }, ['outdated']],
   [{ max_deliver: 1 }, ['outdated']],
+  [{ max_ack_pending: 1 }, ['outdated']],
 ])(
   'the servers add %j at each update of a consumer, also in their answer: %j',
   async (added, symptoms) => {
@@ -80,7 +81,13 @@ it.each([
         createStream: put,
         updateStream: put,
         createDurable: (_: string, config: Json, isUpdate: boolean) =>
-          put({ max_deliver: -1, ...config, ...(isUpdate && added), name: config['durable_name'] }),
+          put({
+            max_deliver: -1,
+            max_ack_pending: 1_000,
+            ...config,
+            ...(isUpdate && added),
+            name: config['durable_name'],
+          }),
         deleteExisting: (stream: string, consumer: string | null) =>
           stored.delete(consumer ?? stream),
       },
