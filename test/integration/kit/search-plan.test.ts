@@ -475,7 +475,7 @@ describe('the paths through a handler', () => {
       coverage.add({ trial, proof, failure: null, baseline: null }, goal);
     }
     const text =
-      'some points of losePublish in the handler of IN before a term, which met other messages';
+      'some points of losePublish in the handler of IN before a term, which may have met other messages';
     expect(coverage.notTested.includes(text)).toBe(isNamed);
   });
 
@@ -1510,4 +1510,40 @@ it.each([
   expect(pointsOf(baselineOf(messages, { steps }), fault)).toContainEqual(
     expect.objectContaining({ amidMessages: true, hold: seq + 1 }),
   );
+});
+
+it('a duplicate that a later ack covers gets signals', () => {
+  const messages = work([50, 50], 'serial', () => 0);
+  const steps = stepsOf(messages).flatMap((step) =>
+    step.seq !== 7 ? step : step.kind === 'ack' ? [] : { ...step, among: 'duplicates' as const },
+  );
+  expect(pointsOf(baselineOf(messages, { steps }), 'randomKill').map(({ nth }) => nth)).toContain(
+    7,
+  );
+});
+
+it('a request gets signals if only its repetition is answered', () => {
+  const asked = {
+    service: 'shop',
+    kind: 'request',
+    label: 'a',
+    subject: 'ask',
+    subscription: 'ask',
+    isLost: false,
+  } as const;
+  const steps = withOccurrences([
+    { ...asked, requestId: '1', atMs: 0 },
+    { ...asked, requestId: '2', atMs: 500 },
+    {
+      ...asked,
+      requestId: '2',
+      atMs: 501,
+      kind: 'reply',
+      handling: { receivedMs: 500, workMs: 1 },
+    },
+  ]);
+  const late = pointsOf(baselineOf([], { steps }), 'randomKill').filter(
+    ({ delay = '' }) => parseInt(delay) > 100,
+  );
+  expect(new Set(late.map(({ nth }) => nth))).toEqual(new Set([1]));
 });

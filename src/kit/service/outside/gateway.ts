@@ -118,17 +118,16 @@ async function forward(
   sent.end(given.body);
   const response = await head;
   if (process.isEnded) return 'broken';
-  const isServed = typeof response !== 'string' && !isFailure(response.head.statusCode!);
+  const isServed = typeof response !== 'string' && response.head.statusCode! < 500;
   const streamed = isServed && response.lengthMs > STREAMED_AFTER_MS && { isStreamed: true };
-  const rejection = isServed && response.head.statusCode! >= 400 && { isRejection: true };
+  const rejection = isServed && rejectionOf(response.head.statusCode!);
   const kind = isServed ? 'reply' : 'error';
   const passes = observer.finish({ ...step, ...streamed, ...rejection, kind }, { isOpen: true });
   return passes ? response : 'broken';
 }
 
-/** With "429 Too Many Requests" a service puts the work off, as with 503. */
-function isFailure(status: number): boolean {
-  return status >= 500 || status === 429;
+function rejectionOf(status: number): Pick<Step, 'rejection'> {
+  return status < 400 ? {} : { rejection: status === 429 ? 'busy' : 'invalid' };
 }
 
 async function readWhole(head: IncomingMessage): Promise<Whole | Failure> {

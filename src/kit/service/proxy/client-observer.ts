@@ -265,7 +265,7 @@ export class ClientObserver implements ConnectionObserver {
       // A stream may store the replies, and confirm each one.
       const isStored = reply !== null && !subject.startsWith(INBOX);
       if (isStored && !this.#onPublish(frame, connection) && connection.isOpen) return false;
-      const rejection = SERVICE_ERROR.test(frame.headers) && { isRejection: true };
+      const rejection = SERVICE_ERROR.test(frame.headers) && { rejection: 'invalid' as const };
       return this.finish({ ...request, ...rejection, kind: 'reply' }, connection);
     }
     const pulled = pulledConsumer(subject);

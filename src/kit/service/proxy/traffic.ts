@@ -14,7 +14,7 @@ export const INPUTS: readonly StepKind[] = ['delivery', 'request', 'message'];
 /** The subscription of all HTTP requests. `POST /orders/17` has the subject `http.POST.orders.17`. */
 export const HTTP = 'http.>';
 
-/** `error`: an HTTP request ended with a server error or 429, or without a response. */
+/** `error`: an HTTP request ended with a server error, or without a response. */
 export type StepKind =
   | 'delivery'
   | 'request'
@@ -59,8 +59,8 @@ export interface Step {
   readonly sentAs?: number;
   /** In that trial: its message equals a later or an earlier one. */
   readonly among?: 'originals' | 'duplicates';
-  /** Of a reply: it has an HTTP status from 400 to 499, or the error header of NATS services. */
-  readonly isRejection?: boolean;
+  /** Of a reply: it has an HTTP status from 400 to 499, or the error header of NATS services. `busy` is 429. */
+  readonly rejection?: 'invalid' | 'busy';
   /** Of an HTTP request: which of the service's ports it came to, from 1. */
   readonly door?: number;
   /** Of a delivery: lockstep has asked for it before the end of the ack wait. */

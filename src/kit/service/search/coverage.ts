@@ -353,7 +353,7 @@ export class Coverage {
       groupBy(missed, ({ goal }) => goal!.path!.of),
       ([of, own]) => {
         const faults = listed([...new Set(own.map(({ trial }) => trial.point!.fault))]);
-        return `some points of ${faults} in the handler of ${plain(of)}, which met other messages`;
+        return `some points of ${faults} in the handler of ${plain(of)}, which may have met other messages`;
       },
     );
   }

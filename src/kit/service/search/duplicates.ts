@@ -45,16 +45,10 @@ export function repairedKinds(
 }
 
 function kindsWithDuplicates(steps: readonly TimedStep[], streams: readonly KnownStream[]): Kind[] {
-  const failed = new Set(
-    steps.filter(({ kind, isRejection }) => kind === 'error' || isRejection).map(keyOf),
-  );
   return sitesIn(inputsIn(steps), streams).flatMap(({ where, steps: own }) => {
-    const all = [...groupBy(own, contentOf).values()].flatMap((each) => {
-      const keys = [...new Set(each.map(keyOf))];
-      // A request that has failed is no original, but a duplicate may be rejected.
-      const first = keys.findIndex((key) => !failed.has(key));
-      return first < 0 ? [] : [keys.slice(first)];
-    });
+    const all = Array.from(groupBy(own, contentOf).values(), (each) => [
+      ...new Set(each.map(keyOf)),
+    ]);
     const equals = all.filter(({ length }) => length > 1);
     // If all are equal, their content is not what tells them apart.
     if (equals.length === 0 || all.length === 1) return [];

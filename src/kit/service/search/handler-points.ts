@@ -88,9 +88,7 @@ export function inLongHandlers(spread: Spread): PointFinder {
 function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays): Goal[] {
   return pathsOf(site, service.steps).flatMap((path, at) =>
     handlerGoals(path, service, delays)
-      .filter(
-        ({ handler }) => at === 0 || path.isUnanswered || (handler?.lengthMs ?? 0) >= QUICK_MS,
-      )
+      .filter(({ handler }) => at === 0 || handler === undefined || handler.lengthMs >= QUICK_MS)
       .map((goal) => ({ ...goal, ...path.aim })),
   );
 }

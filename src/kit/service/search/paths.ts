@@ -33,9 +33,14 @@ const ENDINGS: Readonly<Partial<Record<StepKind, string>>> = {
  */
 export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Path[] {
   const ends = new Map(steps.flatMap((step) => (step.handling ? [[deliveryKey(step), step]] : [])));
-  const latest = new Map(site.steps.map((step) => [messageKey(step), step.attempt]));
-  const isUnanswered = (step: Step): boolean =>
-    !ends.has(deliveryKey(step)) && latest.get(messageKey(step)) !== step.attempt;
+  const latest = new Map(site.steps.map((step) => [messageKey(step), step]));
+  const isUnanswered = (step: Step): boolean => {
+    const last = latest.get(messageKey(step))!;
+    // A subscriber need not reply at all, so a request counts only if its repetition got a reply.
+    return (
+      !ends.has(deliveryKey(step)) && (last.attempt !== step.attempt || ends.has(deliveryKey(last)))
+    );
+  };
   const suffixOf = (step: Step): string =>
     isUnanswered(step) ? UNANSWERED : pathSuffix(ends.get(deliveryKey(step)) ?? step);
   const rankOf = ({ steps: [first], ends: [end], isUnanswered }: Path): number =>
@@ -97,13 +102,27 @@ export function deliveryName({ label, attempt = 1 }: Step): string {
 /** The words for the path that this step ends. Empty: a first delivery that went well. */
 export function pathSuffix(step: Step): string {
   const { attempt = 1, among } = step;
-  const again = attempt > 1 ? ' in a redelivery' : among === undefined ? '' : EQUALS[among];
-  return `${portSuffix(step)}${again}${endingOf(step)}`;
+  const equal = among === undefined ? '' : EQUALS[among];
+  const again = attempt > 1 ? ' in a redelivery' : '';
+  return `${portSuffix(step)}${equal}${again}${endingOf(step)}`;
+}
+
+/**
+ * Tells the ends of other paths from one of the usual path. Handlers can end in another order in each trial.
+ *
+ * @param known  the ends that a point counts in the trial without a fault
+ */
+export function detourRule(known: readonly Step[], nth: number): (step: Step) => boolean {
+  const aimed = known[nth - 1];
+  if (aimed === undefined || pathSuffix(aimed) !== '') return () => false;
+  const others = new Set(known.map(({ label }) => label));
+  for (const step of known) if (pathSuffix(step) === '') others.delete(step.label);
+  return (step) => pathSuffix(step) !== '' || others.has(step.label);
 }
 
 /** Empty: it went well. */
-function endingOf({ kind, isRejection = false }: Step): string {
-  return isRejection ? ' before a rejection' : (ENDINGS[kind] ?? '');
+function endingOf({ kind, rejection }: Step): string {
+  return rejection === undefined ? (ENDINGS[kind] ?? '') : ' before a rejection';
 }
 
 /** Empty: it is no request to a further HTTP port of its service. */

@@ -72,8 +72,8 @@ export class Recovery {
   }
 
   add(step: TimedStep): void {
-    const { kind, atMs, handling, isLost } = step;
-    const isFinish = FINISHES.includes(kind) && handling !== undefined;
+    const { kind, atMs, handling, isLost, rejection } = step;
+    const isFinish = FINISHES.includes(kind) && handling !== undefined && rejection !== 'busy';
     if (isLost || !(isFinish || kind === 'publish' || INPUTS.includes(kind))) return;
     const source = this.#sourceOf(step);
     if (source === null) return;

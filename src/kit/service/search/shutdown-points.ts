@@ -71,8 +71,8 @@ function usualFrom(first: number, { services, sends }: Baseline): number {
     services
       .flatMap(({ steps }) => steps)
       .filter(
-        ({ among, isRejection, kind }) =>
-          among !== undefined || isRejection === true || kind === 'term',
+        ({ among, rejection, kind }) =>
+          among !== undefined || rejection !== undefined || kind === 'term',
       )
       .map(numberOf),
   );

@@ -11,6 +11,7 @@ import { isAtRest, type FaultPoint, type FaultTrigger } from './fault-point.js';
 import { FAULTS, triggerOf } from './faults.js';
 import { isTriggeredBy } from './frame-points.js';
 import { siblingsOf, type FaultTarget, type Hit } from './injection.js';
+import { detourRule } from './paths.js';
 import { isAt, strayRule, type Source } from './sites.js';
 
 /** After this time the server knows of the last ack. */
@@ -62,7 +63,7 @@ export class Trigger {
 
   constructor(point: FaultPoint, setting: Setting) {
     const { traffic } = setting.target.parts;
-    const { withholds = null, hits } = FAULTS[point.fault];
+    const { withholds = null, hits, frame } = FAULTS[point.fault];
     this.kind = triggerOf(point);
     this.#point = point;
     this.#setting = setting;
@@ -70,8 +71,11 @@ export class Trigger {
       hits === 'dependency' && this.#isResting && point.exchange === undefined ? null : withholds;
     const { stream, consumer, subject } = point;
     this.#where = defined({ stream: hits === 'leader' ? undefined : stream, consumer, subject });
-    this.#isStray = strayRule(this.#where, this.#knownSteps, setting.baseline?.streams ?? []);
+    const isElsewhere = strayRule(this.#where, this.#knownSteps, setting.baseline?.streams ?? []);
     const counted = this.#knownSteps.filter((step) => isAt(this.#where, step, false));
+    const isAtEnd = frame !== null && ['ack', 'reply'].includes(frame.at);
+    const isDetour = detourRule(isAtEnd ? counted : [], point.nth ?? 1);
+    this.#isStray = (step) => isElsewhere(step) || isDetour(step);
     this.#isAimed = publishRule(setting.goesByBody === true ? counted : [], point.nth ?? 1);
     traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
     traffic.onWork = (step) => {

@@ -256,19 +256,16 @@ it('fetch says that no service has the port, or that nothing listens', async () 
 
 it.each([
   [200, 'reply', undefined],
-  [409, 'reply', true],
-  [429, 'error', undefined],
+  [409, 'reply', 'invalid'],
+  [429, 'reply', 'busy'],
   [503, 'error', undefined],
-])(
-  'the status %i ends a request with a %s. It is a rejection: %s',
-  async (status, kind, isRejection) => {
-    await using test = setUp();
-    const api = await test.outside.addFrontDoor();
-    await test.give(`${api.port}`);
-    const server = createHttpServer((_, out) => out.writeHead(status).end());
-    await using _shop = await Listener.open(server, api.port);
-    expect((await api.fetch('/')).status).toBe(status);
-    const end = test.traffic.steps.at(-1)!;
-    expect([end.kind, end.isRejection]).toEqual([kind, isRejection]);
-  },
-);
+])('the status %i ends a request with a %s. Its rejection: %s', async (status, kind, rejection) => {
+  await using test = setUp();
+  const api = await test.outside.addFrontDoor();
+  await test.give(`${api.port}`);
+  const server = createHttpServer((_, out) => out.writeHead(status).end());
+  await using _shop = await Listener.open(server, api.port);
+  expect((await api.fetch('/')).status).toBe(status);
+  const end = test.traffic.steps.at(-1)!;
+  expect([end.kind, end.rejection]).toEqual([kind, rejection]);
+});

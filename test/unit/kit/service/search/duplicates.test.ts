@@ -36,16 +36,19 @@ it.each([
   expect(placesByPath(handle(bodies))).toEqual(places);
 });
 
-it.each([
-  [1, [undefined, undefined]],
-  [2, ['originals', 'duplicates']],
-])('of two equal messages, number %i is rejected: %j', (seq, marks) => {
-  const steps = handle('aabc').map((step) => ({ ...step, isRejection: step.seq === seq }));
-  expect(
-    inputsIn(withDuplicates(steps, []))
-      .slice(0, 2)
-      .map(({ among }) => among),
-  ).toEqual(marks);
+it.each([1, 2])('two equal messages have their own paths if number %i is rejected', (seq) => {
+  const steps = handle('aabc').map((step) =>
+    step.seq === seq ? { ...step, rejection: 'invalid' as const } : step,
+  );
+  expect(placesByPath(steps)).toEqual([[3, 4], [3 - seq], [seq]]);
+});
+
+it('so they have in a redelivery', () => {
+  expect(placesByPath(handle('aabc').map((step) => ({ ...step, attempt: 2 })))).toEqual([
+    [3, 4],
+    [1],
+    [2],
+  ]);
 });
 
 it('a redelivery is no duplicate', () => {

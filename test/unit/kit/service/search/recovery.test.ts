@@ -33,6 +33,11 @@ function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> 
 
 it.each([
   ['a finished message', handled(1_100, 1_300), 300],
+  [
+    'not a 429',
+    handled(1_100, 1_300).map((step) => ({ ...step, rejection: 'busy' as const })),
+    null,
+  ],
   ['not a prefetch', handled(1_100, 1_300).slice(0, 1), null],
   ['not a message from before the fault', handled(900, 1_300), null],
   ['not a heartbeat', [...published('up', 1_010, 1_020), ...handled(1_100, 9_000)], 8_000],

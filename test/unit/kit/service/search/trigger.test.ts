@@ -124,3 +124,11 @@ it('an exchange that another instance makes is struck there, and its pin says so
   ]);
   expect([struck, trigger.point]).toEqual([['shop-2'], { ...point, nth: 2, exchange: 2 }]);
 });
+
+it('a point at a usual reply passes over a rejection that has overtaken it', () => {
+  const served = { ...request('ask', 'ask'), kind: 'reply', label: 'a' } as const;
+  const rejected = { ...served, label: 'b', rejection: 'invalid' } as const;
+  const planned = { fault: 'loseReply', service: 'shop', nth: 1 } as const;
+  const { struck, point } = strike(planned, [rejected, served], [served, rejected]);
+  expect([struck, point.nth]).toEqual([[served], 2]);
+});
