@@ -138,12 +138,12 @@ export class Losses {
       }
       // A sequence that was acknowledged twice has lost one of its messages, whatever the limits are.
       if (held.has(seq) || this.#seqs[at - 1] === seq || this.#seqs[at + 1] === seq) return 'lost';
-      const { asOldestMs, fromSubjectMs, inAnyOrderMs } = this.#removals[at]!;
+      const { asOldestMs, inAnyOrderMs } = this.#removals[at]!;
       const goneMs = Math.min(gonesMs[at]!, holes?.get(seq) ?? Infinity);
       if (isBy(inAnyOrderMs, goneMs)) return 'removed';
       // Other limits remove the oldest message first, so they explain no hole after one that stayed.
       if (seq < first && isBy(asOldestMs, goneMs)) return 'removed';
-      if (!heldSubjects.has(subject) && isBy(fromSubjectMs, goneMs)) return 'removed';
+      if (!heldSubjects.has(subject) && isBy(this.#replacedMs(at), goneMs)) return 'removed';
       return this.#isOvertaken[at] === true ? 'overtaken' : 'lost';
     });
     return { fates, shortfall: this.#shortfall(own, fates) };
@@ -218,14 +218,19 @@ export class Losses {
     return { first, last, count };
   }
 
+  /** When the limit of its subject can have removed an entry. A mirror that stands still replaces nothing, whatever its origin gets. */
+  #replacedMs(at: number): number {
+    const { fromSubjectMs, replacedBy } = this.#removals[at]!;
+    return Math.max(fromSubjectMs, this.#awaitedMs[replacedBy] ?? 0);
+  }
+
   /** How many messages a copy that begins and ends with this window must hold at that time. */
   #required({ from, to }: Window, atMs: number): number {
     let count = 0;
     for (let at = from; at < to; at++) {
-      const { fromSubjectMs, replacedBy, inAnyOrderMs } = this.#removals[at]!;
-      // A mirror that stands still replaces nothing, whatever its origin gets.
-      const replacedMs = Math.max(fromSubjectMs, this.#awaitedMs[replacedBy] ?? 0);
-      const isDue = Math.min(replacedMs, inAnyOrderMs) > atMs && this.#isOvertaken[at] !== true;
+      const { inAnyOrderMs } = this.#removals[at]!;
+      const isDue =
+        Math.min(this.#replacedMs(at), inAnyOrderMs) > atMs && this.#isOvertaken[at] !== true;
       const { seq, message } = this.#entries[at]!;
       // A replica counts its markers as messages.
       if (isDue && (message !== null || (this.#markersUntilMs.get(seq) ?? 0) > atMs)) count++;

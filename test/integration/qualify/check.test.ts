@@ -757,17 +757,29 @@ it.each<[number, string[]]>([
   },
 );
 
-it.each<[number, string[]]>([
-  [4, []],
-  [3, ['lost']],
-])('a mirror with four for each subject stands still with %i messages', (messages, symptoms) => {
-  const published = publish(20);
-  const origin = check(published, [holding(published, span(1, 20))]);
-  const still = [17, 18].map((second): Parameters<typeof seen>[0] => [second, 1, 4, messages]);
-  const watched = seen([4, 1, 4], [5, 1, 4], ...still, [30, 17, 20]);
-  const given = { origin, periods: [period({ max_msgs_per_subject: 4 })], watched };
-  expect(symptomsOf(check(published, [holding(published, span(17, 20))], given))).toEqual(symptoms);
-});
+it.each<[number, number, string[]]>([
+  [4, 1, []],
+  [3, 1, ['lost']],
+  [3, 2, ['lost']],
+  [0, 5, ['lost']],
+])(
+  'a mirror with four for each subject stands still with %i messages from %i on',
+  (messages, first, symptoms) => {
+    const published = publish(20);
+    const origin = check(published, [holding(published, span(1, 20))]);
+    const still = [17, 18].map((second): Parameters<typeof seen>[0] => [
+      second,
+      first,
+      4,
+      messages,
+    ]);
+    const watched = seen([4, 1, 4], [5, 1, 4], ...still, [30, 17, 20]);
+    const given = { origin, periods: [period({ max_msgs_per_subject: 4 })], watched };
+    expect(symptomsOf(check(published, [holding(published, span(17, 20))], given))).toEqual(
+      symptoms,
+    );
+  },
+);
 
 it.each<[Json, string | null, string[]]>([
   [{ max_msgs_per_subject: 1 }, 'a', []],
