@@ -81,10 +81,11 @@ export class Help {
   }
 
   #isOnItsOwn(stream: string, isCumulative: boolean): boolean {
-    const { endedMs, workedMs, idleSources } = this.#helped.recovery;
+    const { endedMs, workedMs, idleSources, unfinishedSources } = this.#helped.recovery;
     if (isCumulative && this.#letsLaterWorkPass) return true;
     if (this.limitMs === 0) return endedMs === Infinity && !isCumulative && !this.#isEarly;
-    const isDue = workedMs === null || idleSources.includes(stream);
+    // Until the first ack of a consumer, its mere deliveries look like work.
+    const isDue = workedMs === null || [...idleSources, ...unfinishedSources].includes(stream);
     return isDue && Date.now() <= endedMs + this.limitMs;
   }
 
