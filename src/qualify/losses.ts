@@ -84,9 +84,10 @@ export class Losses {
     this.#seqs = seqs;
     this.#watched = history.watched;
     this.#markersUntilMs = history.markersUntilMs ?? new Map();
+    this.#isOvertaken = overtaken(seqs, history, copies);
     const releasesMs = entries.map(({ seq, message }) => history.releasedMs(seq, message));
     const stays = entries.map(({ seq, message }, at): Stay => ({
-      leastMs: (history.origin?.removedMs(seq) ?? Infinity) < Infinity ? 0 : releasesMs[at]!,
+      leastMs: this.#isOvertaken[at] === true ? 0 : releasesMs[at]!,
       mostMs: (message && history.goneMs?.(seq, message)) ?? Infinity,
     }));
     this.#removals = removalsOf(history.periods, entries, stays, history.watched.sightings);
@@ -99,7 +100,6 @@ export class Losses {
     this.#isAlone =
       history.origin === null &&
       history.periods.every(({ facts }) => replicasOf(facts.config) === 1);
-    this.#isOvertaken = overtaken(seqs, history, copies);
     const passedMs = history.origin === null ? [] : passedAt(seqs, history.watched.sightings);
     this.#awaitedMs = passedMs.map((atMs) => (atMs === Infinity ? 0 : atMs - SEEN_WITHIN_MS));
     let latestMs = -Infinity;

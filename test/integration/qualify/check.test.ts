@@ -781,6 +781,24 @@ it.each<[number, number, string[]]>([
   },
 );
 
+it.each<[string, number[], string[]]>([
+  ['has got', [3], ['lost']],
+  ['may have missed', [], []],
+])(
+  'a mirror with max_bytes %s the small message that replaces a large one',
+  (_, read, symptoms) => {
+    const published = publish(5, (seq) => 'abbcb'[seq - 1]!).map((each, at) => ({
+      ...each,
+      size: [100, 5_000, 100, 5_000, 100][at]!,
+    }));
+    const limit = { max_msgs_per_subject: 1 };
+    const origin = check(published, [holding(published, [1, 4, 5])], { periods: [period(limit)] });
+    const watched = { ...seen([1.5, 1, 2], [9, 4, 5]), held: new Set(read) };
+    const given = { origin, periods: [period({ ...limit, max_bytes: 8_000 })], watched };
+    expect(symptomsOf(check(published, [holding(published, [4, 5])], given))).toEqual(symptoms);
+  },
+);
+
 it.each<[Json, string | null, string[]]>([
   [{ max_msgs_per_subject: 1 }, 'a', []],
   [{ allow_rollup_hdrs: true }, null, []],
