@@ -81,12 +81,11 @@ export class Help {
   }
 
   #isOnItsOwn(stream: string, isCumulative: boolean): boolean {
-    const { endedMs, workedMs, idleSources, unfinishedSources } = this.#helped.recovery;
+    const { recovery } = this.#helped;
+    const { endedMs } = recovery;
     if (isCumulative && this.#letsLaterWorkPass) return true;
     if (this.limitMs === 0) return endedMs === Infinity && !isCumulative && !this.#isEarly;
-    // Until the first ack of a consumer, its mere deliveries look like work.
-    const isDue = workedMs === null || [...idleSources, ...unfinishedSources].includes(stream);
-    return isDue && Date.now() <= endedMs + this.limitMs;
+    return recovery.awaitsWorkFrom(stream) && Date.now() <= endedMs + this.limitMs;
   }
 
   /** Without help, the ack of a later message covers those that a fault has left. */

@@ -112,6 +112,13 @@ export class Recovery {
     return workedMs === null ? null : workedMs - this.#endedMs;
   }
 
+  /** Whether it has yet to show work. Until the first ack of a consumer, its mere deliveries do not. */
+  awaitsWorkFrom(stream: string): boolean {
+    return (
+      this.workedMs === null || [...this.idleSources, ...this.unfinishedSources].includes(stream)
+    );
+  }
+
   /** How much of the recovery lies within these times, which may overlap. */
   partIn(spans: readonly Sign[]): number {
     const workedMs = this.workedMs ?? -Infinity;

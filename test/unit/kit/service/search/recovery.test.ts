@@ -54,6 +54,12 @@ it.each([
   ]);
 });
 
+it('a consumer that has never acknowledged still owes work after a delivery', () => {
+  const steps = handled(1_100, 1_300);
+  expect(watch([], steps.slice(0, 1)).awaitsWorkFrom('IN')).toBe(true);
+  expect(watch([], steps).awaitsWorkFrom('IN')).toBe(false);
+});
+
 it('a second instance stands for the first only if it counts', () => {
   const steps = [handled(0, 10), handled(1_100, 1_200, 'shop-2')] as const;
   expect(watch(...steps).recoveryMs).toBe(200);
