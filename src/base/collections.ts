@@ -50,3 +50,12 @@ export function spread<T>(items: readonly T[], count: number): T[] {
   const step = (items.length - 1) / Math.max(1, count - 1);
   return Array.from({ length: count }, (_, at) => items[Math.round(at * step)]!);
 }
+
+const ENTRIES_MAX = 65_536;
+
+/** Sets an entry. A full map forgets the older half of its entries. */
+export function setBounded<K, V>(map: Map<K, V>, key: K, value: V): void {
+  map.set(key, value);
+  if (map.size <= ENTRIES_MAX) return;
+  for (const old of [...map.keys()].slice(0, ENTRIES_MAX / 2)) map.delete(old);
+}

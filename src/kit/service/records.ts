@@ -2,7 +2,7 @@
  * What a stream has stored and what clients have acknowledged, as seen from outside the servers.
  * The record keeps a message after the stream has removed it.
  */
-import { getOrInsert } from '../../base/collections.js';
+import { getOrInsert, setBounded } from '../../base/collections.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { groupedRange } from '../../base/text.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
@@ -133,6 +133,8 @@ export class ConsumerRecord {
   /** Until the client acknowledges or terminates the message. */
   readonly #holders = new Map<number, Holder>();
   readonly #timers = new Map<number, Timer>();
+  /** When the latest acks and terms went on to the server, the oldest first. */
+  readonly #finishedMs = new Map<number, number>();
 
   /** Empty if no proxy saw how the consumer was created. */
   get config(): Json {
@@ -156,7 +158,12 @@ export class ConsumerRecord {
     if (kind === 'ack') this.acked.add(seq, seq);
     else this.refused.add(seq, seq);
     if (kind === 'nak') this.#hear(seq, 'nak', delayMs);
-    else for (const each of [this.#holders, this.#timers]) each.delete(seq);
+    else this.#finish(seq);
+  }
+
+  /** Whether the ack or term of a message went on to the server at this time or later. */
+  isFinishedSince(seq: number, fromMs: number): boolean {
+    return (this.#finishedMs.get(seq) ?? -Infinity) >= fromMs;
   }
 
   addLostAck(seq: number): void {
@@ -191,6 +198,11 @@ export class ConsumerRecord {
     if (delay !== null && Date.now() < delay.sinceMs + delayedMs)
       return { cause: 'nak delay', ms: delayedMs };
     return { cause: ms === ackWaitMs ? 'ack wait' : 'backoff', ms };
+  }
+
+  #finish(seq: number): void {
+    for (const each of [this.#holders, this.#timers, this.#finishedMs]) each.delete(seq);
+    setBounded(this.#finishedMs, seq, Date.now());
   }
 
   #hear(seq: number, said: 'progress' | 'nak', delayMs: number): void {

@@ -1,5 +1,5 @@
 /** Interprets the frames of one client as steps of its work, and enters them in the records. */
-import { defined } from '../../../base/collections.js';
+import { defined, setBounded } from '../../../base/collections.js';
 import { attempt } from '../../../base/errors.js';
 import { objectOf, type Json } from '../../../base/json.js';
 import { isSeq } from '../../../base/seq.js';
@@ -25,7 +25,7 @@ import {
   readsMessage,
   storedSubject,
 } from './subjects.js';
-import { setBounded, storedLabel, type OpenRequest, type Step, type Traffic } from './traffic.js';
+import { storedLabel, type OpenRequest, type Step, type Traffic } from './traffic.js';
 
 const STATUS = /^NATS\/1\.0 \d/;
 const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;

@@ -1,7 +1,8 @@
 /** What one process of a client still owes: the messages in its hand, and retries of its own. */
+import { setBounded } from '../../../base/collections.js';
 import { timestamp } from '../clock.js';
 import { InHand, type Unfinished } from './in-hand.js';
-import { setBounded, type OpenRequest, type Step } from './traffic.js';
+import { type OpenRequest, type Step } from './traffic.js';
 
 /** NATS clients wait 5 s for a response by default. A retry is expected within this time. */
 const RETRY_WITHIN_MS = 7_000;

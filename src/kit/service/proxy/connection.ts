@@ -1,12 +1,11 @@
 /** One client connection through a proxy. It shows each message to an observer before it passes. */
 import { Transform } from 'node:stream';
-import { maxOf } from '../../../base/collections.js';
+import { maxOf, setBounded } from '../../../base/collections.js';
 import type { Tap } from '../../../nats/servers/route-proxy.js';
 import { matches } from '../../../verify/selection.js';
 import { admit, secretsIn, type User } from './admission.js';
 import { DelayLine } from './delay-line.js';
 import { FrameReader, type ControlFrame, type Frame, type MessageFrame } from './protocol.js';
-import { setBounded } from './traffic.js';
 
 export interface ConnectionObserver {
   /** Returns whether the message passes. */

@@ -3,8 +3,8 @@
  * Clients fetch ahead, so a delivery is no sign of work. But once all earlier messages of a source
  * are finished, the handler is at work on the next one.
  */
-import { getOrInsert } from '../../../base/collections.js';
-import { HTTP, setBounded, type Handling, type Step } from './traffic.js';
+import { getOrInsert, setBounded } from '../../../base/collections.js';
+import { HTTP, type Handling, type Step } from './traffic.js';
 
 export interface Unfinished {
   readonly step: Step;
@@ -137,4 +137,9 @@ export function sourceKey({ stream, consumer, subscription = '' }: Step): string
 /** The same for all steps about one message of one source. */
 export function messageKey(step: Step): string {
   return `${sourceKey(step)} ${step.label}`;
+}
+
+/** As `messageKey`, but a repeated request has another one. */
+export function attemptKey(step: Step): string {
+  return `${sourceKey(step)} ${handKey(step)}`;
 }

@@ -92,7 +92,6 @@ export interface OpenRequest {
 }
 
 export const STEPS_MAX = 100_000;
-const ENTRIES_MAX = 65_536;
 
 export class Traffic {
   /** The first steps of the services, in order. */
@@ -199,11 +198,4 @@ export function storedLabel({ stream, seq }: { stream: string; seq: number }): s
 
 export function inputsIn<S extends Step>(steps: readonly S[]): S[] {
   return steps.filter(({ kind }) => INPUTS.includes(kind));
-}
-
-/** Sets an entry. A full map forgets the older half of its entries. */
-export function setBounded<T>(map: Map<string, T>, key: string, value: T): void {
-  map.set(key, value);
-  if (map.size <= ENTRIES_MAX) return;
-  for (const old of [...map.keys()].slice(0, ENTRIES_MAX / 2)) map.delete(old);
 }

@@ -2,7 +2,7 @@
  * A test often sends a message twice. The service does nothing for the second one, unless a fault has
  * lost the first. So a fault at either says nothing about the other messages.
  */
-import { messageKey } from '../proxy/in-hand.js';
+import { attemptKey } from '../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import { groupBy, siteText, sitesIn, type KnownStream, type Source } from './sites.js';
 
@@ -31,7 +31,7 @@ export function withDuplicates(
       ),
     ),
   );
-  return steps.map((step) => ({ ...step, ...marks.get(keyOf(step)) }));
+  return steps.map((step) => ({ ...step, ...marks.get(attemptKey(step)) }));
 }
 
 /** The kinds whose points meet messages that have a duplicate, in words. */
@@ -47,7 +47,7 @@ export function repairedKinds(
 function kindsWithDuplicates(steps: readonly TimedStep[], streams: readonly KnownStream[]): Kind[] {
   return sitesIn(inputsIn(steps), streams).flatMap(({ where, steps: own }) => {
     const all = Array.from(groupBy(own, contentOf).values(), (each) => [
-      ...new Set(each.map(keyOf)),
+      ...new Set(each.map(attemptKey)),
     ]);
     const equals = all.filter(({ length }) => length > 1);
     // If all are equal, their content is not what tells them apart.
@@ -58,9 +58,4 @@ function kindsWithDuplicates(steps: readonly TimedStep[], streams: readonly Know
 
 function contentOf({ fingerprint, label, headersDigest = '' }: Step): string {
   return fingerprint ?? `${label} ${headersDigest}`;
-}
-
-/** The same for a redelivery, and for each instance that gets the message. */
-function keyOf(step: Step): string {
-  return `${messageKey(step)} ${step.requestId ?? ''}`;
 }

@@ -19,6 +19,8 @@ const LOOK_EVERY_MS = 150;
 const SEQUENCES_MAX = 10_000;
 /** An election can lose the request. A repeat that crosses the delivery causes a second one. */
 const REPEAT_AFTER_MS = 2_000;
+/** A nak that overtook an ack would bring back a message that is done. A later ack counts as lost. */
+const ACK_ARRIVES_WITHIN_MS = 2_000;
 /** After this time a real redelivery would come first, too. */
 const NEWER_FIRST_MS = DEFAULT_ACK_WAIT_MS;
 /** For how long a new message may take to pass the stages before a consumer. */
@@ -59,6 +61,7 @@ export async function redeliverEarly(
   const askedMs = new Map<string, number>();
   const fromMs = Date.now();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
+    const lookedMs = Date.now();
     const consumers = await listConsumers(admin);
     for (const consumer of consumers) {
       const { stream, name, info } = consumer;
@@ -88,6 +91,7 @@ export async function redeliverEarly(
       const mayRepeat = isUnread || Date.now() - (askedMs.get(key) ?? 0) > REPEAT_AFTER_MS;
       for (let seq = floor + 1; seq <= last; seq++) {
         if (record.hastened.has(seq) && !mayRepeat) continue;
+        if (record.isFinishedSince(seq, lookedMs - ACK_ARRIVES_WITHIN_MS)) continue;
         if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs, awaitsReports)) continue;
         const wait = record.waitOf(seq, config);
         // Deliveries in quick succession would use up a limit that the delay makes last.

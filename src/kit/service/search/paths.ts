@@ -2,7 +2,7 @@
  * The ways that the messages of one kind take through their handler. A delivery that ends in a term
  * has met other code than one that ends in an ack, and a redelivery may meet other code than the first.
  */
-import { messageKey, sourceKey } from '../proxy/in-hand.js';
+import { attemptKey, messageKey, sourceKey } from '../proxy/in-hand.js';
 import { INPUTS, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
 import type { Goal } from './goal.js';
 import { partsOf, type Site } from './sites.js';
@@ -153,5 +153,5 @@ export function withOccurrences(steps: readonly TimedStep[]): TimedStep[] {
 
 /** The same for a request to one instance, and for its replies. */
 function requestKey(step: Step): string {
-  return `${step.service} ${messageKey(step)} ${step.requestId ?? ''}`;
+  return `${step.service} ${attemptKey(step)}`;
 }

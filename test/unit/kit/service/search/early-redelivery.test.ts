@@ -10,13 +10,55 @@ import { deliveryOf } from '../../../../support/nats/steps.js';
 const CONFIG = { ack_wait: 30e9 };
 
 /** After the second delivery of seq 1, and these answers to it. */
-function recordAfter(...answers: string[]): ConsumerRecord {
+function trafficAfter(...answers: string[]): Traffic {
   const traffic = new Traffic();
   const { there, back } = new Connection(new ClientObserver(traffic, 'worker'), null, () => 0);
   const subject = '$JS.ACK.S.c.2.1.2.0.0';
   back.write(`MSG jobs 1 ${subject} 0\r\n\r\n`);
   for (const body of answers) there.write(`PUB ${subject} ${body.length}\r\n${body}\r\n`);
-  return traffic.stream('S').consumer('c');
+  return traffic;
+}
+
+function recordAfter(...answers: string[]): ConsumerRecord {
+  return trafficAfter(...answers)
+    .stream('S')
+    .consumer('c');
+}
+
+/** How many naks lockstep sends amid a fault, while the server twice reports seq 1 as pending. */
+async function naksFor(
+  traffic: Traffic,
+  state: object,
+  observer = new ClientObserver(traffic, 'relay'),
+): Promise<number> {
+  const info = { delivered: { stream_seq: 1, consumer_seq: 1 }, num_ack_pending: 1, ...state };
+  const publish = vi.fn();
+  const over = new AbortController();
+  let rounds = 0;
+  const ask = async (round: (admin: object) => Promise<void>): Promise<void> => {
+    await round({
+      streamNames: () => ['S'],
+      consumerNames: () => ['c'],
+      consumerInfo: () => info,
+      connection: { publish },
+    });
+    if (++rounds === 2) over.abort();
+  };
+  const parts = {
+    client: { ask },
+    traffic,
+    signal: over.signal,
+    defaultWithin: () => '60s',
+  };
+  await redeliverEarly({ parts, services: [{ proxies: { observer } }] } as never, {
+    slowestHandlerMs: 0,
+    awaitsReports: false,
+    letsNewerPass: true,
+    isAmidFault: () => true,
+    isOnItsOwn: () => false,
+    onWait: null,
+  });
+  return publish.mock.calls.length;
 }
 
 it.each([
@@ -81,41 +123,26 @@ it.each([
       cause: 'nak delay',
       ms: 20_000,
     });
-    const info = {
-      config,
-      delivered: { stream_seq: 1, consumer_seq: 1 },
-      num_ack_pending: 1,
-      num_pending: newer,
-    };
     const observer = new ClientObserver(traffic, 'relay');
     if ('description' in config)
       observer.process.inHand.receive(deliveryOf(1), Date.now() + 60_000);
-    const publish = vi.fn();
-    const over = new AbortController();
-    let rounds = 0;
-    const ask = async (round: (admin: object) => Promise<void>): Promise<void> => {
-      await round({
-        streamNames: () => ['S'],
-        consumerNames: () => ['c'],
-        consumerInfo: () => info,
-        connection: { publish },
-      });
-      if (++rounds === 2) over.abort();
-    };
-    const parts = {
-      client: { ask },
-      traffic,
-      signal: over.signal,
-      defaultWithin: () => '60s',
-    };
-    await redeliverEarly({ parts, services: [{ proxies: { observer } }] } as never, {
-      slowestHandlerMs: 0,
-      awaitsReports: false,
-      letsNewerPass: true,
-      isAmidFault: () => true,
-      isOnItsOwn: () => false,
-      onWait: null,
-    });
-    expect(publish).toHaveBeenCalledTimes(Number(isEarly));
+    expect(await naksFor(traffic, { config, num_pending: newer }, observer)).toBe(Number(isEarly));
   },
 );
+
+it.each([
+  ['+ACK', 0, 0],
+  ['+TERM', 0, 0],
+  ['+ACK', 3_000, 1],
+])('no nak overtakes an answer: %s, %i ms before the report, gets %i', async (answer, ms, naks) => {
+  using clock = vi.spyOn(Date, 'now').mockReturnValue(1e12);
+  const traffic = trafficAfter(answer);
+  clock.mockReturnValue(1e12 + ms);
+  expect(await naksFor(traffic, {})).toBe(naks);
+});
+
+it('an ack that a fault has taken overtakes nothing', async () => {
+  const traffic = trafficAfter();
+  traffic.stream('S').consumer('c').addLostAck(1);
+  expect(await naksFor(traffic, {})).toBe(1);
+});
