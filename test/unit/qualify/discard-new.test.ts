@@ -67,6 +67,7 @@ it('nothing counts while a fault is in effect', () => {
 function symptomsUnder(
   configs: readonly object[],
   subjectAt: (second: number) => string,
+  unanswered = -1,
 ): string[] {
   const ledger = new Ledger(0);
   const refused: Refused[] = [];
@@ -74,7 +75,7 @@ function symptomsUnder(
     const atMs = 1_000 * second;
     const message = ledger.add(subjectAt(second), SIZE, atMs);
     if (message.subject === 'a') ledger.acknowledge(message, ledger.acknowledged.size + 1);
-    else
+    else if (second !== unanswered)
       refused.push({
         message: Object.assign(message, { refusedMs: atMs }),
         response: 'maximum messages exceeded',
@@ -100,6 +101,13 @@ function symptomsUnder(
 it('a full subject does not excuse the refusals of an empty one', () => {
   const config = { discard_new_per_subject: true, max_msgs_per_subject: 5 };
   expect(symptomsUnder([config], (second) => (second < 5 ? 'a' : 'b'))).toEqual(['unavailable']);
+});
+
+it('an unanswered message may have filled its subject', () => {
+  const config = { discard_new_per_subject: true, max_msgs_per_subject: 1 };
+  const subjectAt = (second: number): string => (second === 0 ? 'a' : 'b');
+  expect(symptomsUnder([config], subjectAt)).toEqual(['unavailable']);
+  expect(symptomsUnder([config], subjectAt, 1)).toEqual([]);
 });
 
 it('a stream may keep more than a lowered limit, but take no more', () => {

@@ -92,6 +92,7 @@ it.each<[Json, Json, Json, string[]]>([
   [{ max_deliver: -1 }, { max_deliver: 20 }, { max_deliver: 20 }, ['max_deliver']],
   [{ max_deliver: -5 }, { max_deliver: -1 }, { max_deliver: -1 }, []],
   [{}, { max_ack_pending: 50 }, {}, ['max_ack_pending']],
+  [{}, { ack_wait: 30e9 }, {}, ['ack_wait']],
   [{}, { of_one_version: 1 }, {}, []],
   [{ metadata: { space: '' } }, { metadata: { space: '' } }, {}, ['metadata']],
 ])('a consumer that is sent %j, confirms %j and reports %j', (sent, answer, reported, keys) => {
