@@ -27,12 +27,15 @@ const MARKER_RACE_MS = 5_000;
 
 export const EARLIER = 'during the run, a replica';
 
-export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs' | 'overMs'> {
+export interface Expectation
+  extends History, Pick<Disturbances, 'passedUntilMs' | 'overMs' | 'isVoid'> {
   readonly published: readonly Published[];
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;
   /** The delete markers that were read, by sequence. */
   readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
+  /** The highest sequence that a server has reported, also since the last sighting. */
+  readonly reached?: number;
   /** The servers whose files a fault has damaged. They may take their time to repair that. */
   readonly damaged?: ReadonlySet<string>;
   /** For a mirror: the check of its origin. */
@@ -196,7 +199,17 @@ function ownSubjectOf({ headerBytes, subject }: Published, seq: number): string 
 
 /** The messages that the stream selects, and the sequences that may have held an unknown one. */
 function entriesOf(
-  { published, subjectOf, periods, watched, passedUntilMs, overMs }: Expectation,
+  {
+    published,
+    subjectOf,
+    periods,
+    watched,
+    markers,
+    reached = 0,
+    passedUntilMs,
+    overMs,
+    isVoid,
+  }: Expectation,
   found: Checked['found'],
   hasMarkers: boolean,
 ): { entries: Placed[]; foreign: SeqRange[] } {
@@ -209,16 +222,20 @@ function entriesOf(
   const unplaced = published.filter((message) => message.seq === null && !found.has(message));
   const unknown = hasMarkers ? Infinity : unplaced.length;
   // The markers after the last message push out older ones too.
-  const lasts = hasMarkers ? [...watched.sightings.values()].flat().map(({ last }) => last) : [];
-  const holes = holesIn(placed, maxOf([0, ...lasts]), unknown + 1);
+  const lasts = [...watched.sightings.values()].flat().map(({ last }) => last);
+  const holes = holesIn(placed, hasMarkers ? maxOf([reached, ...lasts]) : 0, unknown + 1);
   const sizes = unplaced.map((message) => bytesOf(message, subjectOf(message)));
   const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...sizes]);
-  const candidates = new Set(unplaced.flatMap((message) => subjectOf(message) ?? []));
+  const open = new Set(unplaced.flatMap((each) => (isVoid(each) ? [] : (subjectOf(each) ?? []))));
+  const candidatesAt = (seq: number): ReadonlySet<string> => {
+    const marked = markers?.get(seq)?.subject;
+    return marked === undefined ? open : new Set(open.has(marked) ? [marked] : []);
+  };
   const entries = [
     ...holes.map((hole): Placed => ({
       ...hole,
       subject: null,
-      candidates,
+      candidates: candidatesAt(hole.seq),
       bytes,
       size: 0,
       message: null,

@@ -25,6 +25,12 @@ export interface Span {
   untilMs: number;
 }
 
+interface Sent {
+  readonly sentMs: number;
+  readonly isRejected?: boolean;
+  readonly wasRead?: boolean;
+}
+
 export interface Exit extends Span {
   readonly server: string;
 }
@@ -139,6 +145,10 @@ export class Disturbances {
   mayHaveActed(sentMs: number): boolean {
     return this.mayRepeat(sentMs, sentMs + STOPPED_WITHIN_MS);
   }
+
+  /** Whether a message was refused, so that it can have removed no other. */
+  readonly isVoid = ({ isRejected, wasRead, sentMs }: Sent): boolean =>
+    isRejected === true && wasRead !== true && !this.mayHaveActed(sentMs);
 
   /** Whether a fault can have lost or delayed a delivery between these times. */
   readonly isUpset = (fromMs: number, untilMs: number): boolean =>

@@ -52,6 +52,8 @@ export interface Reading {
   readonly copies: readonly Copy[];
   /** Exceeded limits, and wrong sequences and counts. */
   readonly flaws: readonly Obstacle[];
+  /** The limits that its messages exceed without the markers, which may be too many for a moment. */
+  readonly excess: readonly Obstacle[];
   readonly failures: readonly string[];
   /** When the last copy had been read, in milliseconds since 1970. */
   readonly endMs: number;
@@ -92,6 +94,8 @@ export class StreamCopies {
       await lookups.ask(asked, asked.before.last).catch((error: unknown) => {
         failures.push(`its subjects could not be read: ${toErrorData(error).message}`);
       });
+    // A marker that has come since the last report may have replaced a message.
+    if (this.#stream.hasMarkers) await this.#options.monitor.refresh();
     const isLeaders = [leader, this.#options.monitor.leaderOf(this.#stream.name)].every(
       (each) => each === asked?.server,
     );
@@ -112,16 +116,17 @@ export class StreamCopies {
       ...lookups.obstacles(checked.removedMs, isLeaders),
     ];
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
+    // A replica that has not caught up may not know the limits, and is still changing.
+    const isCurrent = this.#recovery.replicas.servers !== null;
     const flaws = [
       ...(input === null ? oversized(ledger.messages, periods) : []),
       ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
       ...(hasSources(config) ? startedTooLow(watch.sightings, firstSeq) : []),
-      // A replica that has not caught up may not know the limits, and is still changing.
-      ...(this.#recovery.replicas.servers === null
-        ? []
-        : [...this.#excessIn(copies, readMs), ...miscounts]),
+      ...(isCurrent ? [...this.#excessIn(copies, readMs), ...miscounts] : []),
     ];
-    return { check, checked, copies, flaws, failures, endMs: Date.now() };
+    const unmarked = copies.map((copy) => ({ ...copy, markers: new Map<number, string>() }));
+    const excess = isCurrent ? this.#excessIn(unmarked, readMs) : [];
+    return { check, checked, copies, flaws, excess, failures, endMs: Date.now() };
   }
 
   /** Reads it before its origin is read, and while limits can hold it back. */
@@ -180,11 +185,12 @@ export class StreamCopies {
       markersUntilMs,
       watch: watched,
     } = stream;
-    const { passedUntilMs, overMs, damaged } = this.#options.disturbances;
+    const { passedUntilMs, overMs, isVoid, damaged } = this.#options.disturbances;
     const periods = stream.periods(Date.now());
     const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
     const published = ledger.messages;
-    return { published, subjectOf, passedUntilMs, overMs, damaged, ...history };
+    const reached = this.#options.monitor.furthest(stream.name).last;
+    return { published, subjectOf, reached, passedUntilMs, overMs, isVoid, damaged, ...history };
   }
 
   #checkSources(copies: readonly Copy[]): Checked {

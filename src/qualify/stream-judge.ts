@@ -167,7 +167,7 @@ export class StreamJudge {
     if (reading.failures.length > 0 || findingsOf(reading).some(({ text }) => !known.has(text))) {
       const wrong = [
         ...[...reading.checked.differences, ...reading.flaws].filter(isWrongMessage),
-        ...(expiresSoon(this.stream) ? reading.flaws.filter(isExcess) : []),
+        ...(expiresSoon(this.stream) ? reading.excess.filter(isExcess) : []),
       ];
       await passes(CONFIRM_AFTER_MS, signal);
       reading = await read();
@@ -366,9 +366,9 @@ function concernsContent(reason: Reason): boolean {
   return DATA_SYMPTOMS.some((each) => reason.symptom === each && reason.consumer === null);
 }
 
-/** Whether `max_age` can remove an excess between two readings. With markers, one may be there for a moment. */
-function expiresSoon({ config, hasMarkers }: TestedStream): boolean {
-  return limitOf(config, 'max_age') / 1e6 <= SHORT_AGE_MS && !hasMarkers;
+/** Whether `max_age` can remove an excess between two readings. */
+function expiresSoon({ config }: TestedStream): boolean {
+  return limitOf(config, 'max_age') / 1e6 <= SHORT_AGE_MS;
 }
 
 /** A store counts a new message before it removes an old one, so one report of its bytes proves nothing. */

@@ -444,14 +444,18 @@ export class TestedConsumer implements Client, Changeable {
     const copies = [...(await inventory.infosOf(stream, null)).values()];
     const last = maxOf(copies.map((copy) => numberOf(objectOf(copy['state'])['last_seq'])));
     const what = 'is beyond the last message of its stream';
-    return await this.#astray('position', what, ({ lastSeq }) => lastSeq - last);
+    return await this.#astray(
+      'position',
+      what,
+      ({ lastSeq, floorSeq }) => Math.max(lastSeq, floorSeq) - last,
+    );
   }
 
   /** The replicas whose state is wrong. @param errorOf  by how many messages */
   async #astray(
     part: string,
     what: string,
-    errorOf: (state: ReplicaState) => number,
+    errorOf: (state: Position) => number,
   ): Promise<Obstacle | null> {
     const { inventory, stream } = this.#context;
     const wrong = [...(await inventory.infosOf(stream, this.name))]
@@ -509,10 +513,15 @@ function workOf(info: Json): [waiting: number, unacknowledged: number] {
   return [numberOf(info['num_pending']), numberOf(info['num_ack_pending'])];
 }
 
-function stateOf(info: Json): ReplicaState {
+interface Position extends ReplicaState {
+  readonly floorSeq: number;
+}
+
+function stateOf(info: Json): Position {
   const delivered = objectOf(info['delivered']);
   return {
     lastSeq: numberOf(delivered['stream_seq']),
+    floorSeq: numberOf(objectOf(info['ack_floor'])['stream_seq']),
     lastDeliverySeq: numberOf(delivered['consumer_seq']),
     unacknowledged: numberOf(info['num_ack_pending']),
   };

@@ -51,12 +51,10 @@ class Rollups implements Client {
   releasedMs(seq: number, message: Published | null): number {
     if (message === null) return Infinity;
     const { disturbances } = this.#context;
-    const isVoid = ({ isRejected, wasRead, sentMs }: Published): boolean =>
-      isRejected === true && wasRead !== true && !disturbances.mayHaveActed(sentMs);
     const mayFollow = (rollup: Published): boolean =>
       rollup.seq === null
         ? rollup !== message &&
-          !isVoid(rollup) &&
+          !disturbances.isVoid(rollup) &&
           disturbances.passedUntilMs(rollup.sentMs) >= message.sentMs
         : rollup.seq > seq;
     return this.#rollups.get(message.subject)?.find(mayFollow)?.sentMs ?? Infinity;

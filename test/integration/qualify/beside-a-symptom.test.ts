@@ -29,14 +29,17 @@ it('a stream that has kept one message is still asked how many it keeps later', 
   }
 });
 
-it('the replicas of a consumer are compared although it counts a message too many', async () => {
-  const { stream, admin } = await afterFaults({});
-  const consumer = stream.consumers[0]!;
-  admin.consumerInfo = () => Promise.resolve({ num_pending: 1 });
-  using _ = withReplicas({ config: consumer.sent, delivered: { stream_seq: 7 } });
-  Object.assign(stream.publisher, { mark: () => Promise.resolve(true) });
-  expect(partsOf(await consumer.audit(NOTHING))).toContain('position');
-});
+it.each(['delivered', 'ack_floor'])(
+  'the replicas of a consumer that counts a message too many are compared by %s',
+  async (field) => {
+    const { stream, admin } = await afterFaults({});
+    const consumer = stream.consumers[0]!;
+    admin.consumerInfo = () => Promise.resolve({ num_pending: 1 });
+    using _ = withReplicas({ config: consumer.sent, [field]: { stream_seq: 7 } });
+    Object.assign(stream.publisher, { mark: () => Promise.resolve(true) });
+    expect(partsOf(await consumer.audit(NOTHING))).toContain('position');
+  },
+);
 
 it('the settings of a consumer that has stalled are checked', async () => {
   const { stream, recovery } = await afterFaults({});

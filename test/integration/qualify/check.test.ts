@@ -18,6 +18,7 @@ const SECOND = 1_000;
 const END_MS = 1_000 * SECOND;
 const CALM = {
   passedUntilMs: new Disturbances().passedUntilMs,
+  isVoid: new Disturbances().isVoid,
   overMs: 0,
   releasedMs: () => Infinity,
 };
@@ -894,4 +895,34 @@ it.each([
     markers: new Map(on === null ? [] : [[seq, { subject: on }]]),
   });
   expect(differences.map(({ parts }) => parts.includes('without a marker'))).toEqual([is]);
+});
+
+describe('the only value of a key is gone, and nobody knows the message of the next sequence', () => {
+  const [value, write, other] = publish(3, (seq) => 'aab'[seq - 1]!) as [
+    Published,
+    Published,
+    Published,
+  ];
+  const bucket = { max_msgs_per_subject: 1, subject_delete_marker_ttl: 1e9 };
+
+  it.each<[string, Partial<Published>, string | null, string[]]>([
+    ['an unanswered write', {}, null, []],
+    ['a refused write', { isRejected: true }, null, ['lost']],
+    ['an unanswered write, and a marker of another key', {}, 'c', ['lost']],
+  ])('after %s', (_, fate, subject, symptoms) => {
+    const published = [value, { ...write, seq: null, ...fate }, other];
+    const markers = new Map(subject === null ? [] : [[2, { subject }]]);
+    const checked = check(published, [[[3, other]]], { periods: [period(bucket)], markers });
+    expect(symptomsOf(checked)).toEqual(symptoms);
+  });
+
+  it.each([
+    [1, false],
+    [2, true],
+  ])('in a mirror that has come to %i since its last sighting', (reached, isExplained) => {
+    const origin = check([value], [], { periods: [period({ ...bucket, max_age: 1e9 })] });
+    const periods = [period({ max_msgs_per_subject: 1 })];
+    const { removedMs } = check([value], [[[1, value]]], { origin, periods, reached });
+    expect(removedMs(1) < Infinity).toBe(isExplained);
+  });
 });

@@ -125,7 +125,7 @@ async function run(
 async function symptomsOf(
   stream: TestedStream,
   model: Model,
-  { passedUntilMs, overMs }: Disturbances,
+  { passedUntilMs, overMs, isVoid }: Disturbances,
 ): Promise<string[]> {
   const { publisher, ledger, subjectOf, releasedMs, goneMs, watch } = stream;
   const held = new Map(
@@ -140,7 +140,7 @@ async function symptomsOf(
     goneMs,
   };
   const checked = checkCopies(
-    { ...history, published: ledger.messages, subjectOf, passedUntilMs, overMs },
+    { ...history, published: ledger.messages, subjectOf, passedUntilMs, overMs, isVoid },
     copies,
   );
   const seen = seenIn(copies, checked, stream)!;
