@@ -1,11 +1,15 @@
 /** Decides from when on lockstep shortens the ack wait during and after one fault. */
+import { plain } from '../../../base/one-line.js';
 import { duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
+import { sourceKey } from '../proxy/in-hand.js';
+import type { Step } from '../proxy/traffic.js';
 import type { Circumstances } from './circumstances.js';
 import { redeliverEarly } from './early-redelivery.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { isOutage } from './faults.js';
 import type { FaultTarget } from './injection.js';
+import { newInputsIn } from './paths.js';
 import type { Recovery } from './recovery.js';
 
 /** For this time after a fault, a service with `AckAll` can take later work first. */
@@ -45,10 +49,15 @@ export class Help {
   get excuse(): string | null {
     const { recovery, target } = this.#helped;
     const overMs = this.limitMs === 0 ? 0 : (recovery.recoveryMs ?? 0) - this.limitMs;
+    if (overMs <= 0) return null;
     const lateMs = recovery.partIn(target.parts.traffic.failedPublishes);
-    return overMs > 0 && overMs <= lateMs
-      ? `for ${duration(lateMs)} the servers did not take the test's message, so the work came late`
-      : null;
+    if (overMs <= lateMs)
+      return `for ${duration(lateMs)} the servers did not take the test's message, so the work came late`;
+    const last = this.#withoutNewWork;
+    return (
+      last &&
+      `only a redelivery followed; send one more message on ${plain(last.subject)} at the end of the test`
+    );
   }
 
   /** With `AckAll`, help begins with the fault. The ack of a held message would cover the lost one. */
@@ -78,6 +87,18 @@ export class Help {
   beginEarly(): void {
     this.#isEarly = true;
     this.begin();
+  }
+
+  /** A step of a slow source, if each of those had nothing to deliver but what lockstep asked for. */
+  get #withoutNewWork(): Step | null {
+    const { recovery, target, circumstances } = this.#helped;
+    const later = newInputsIn(target.parts.traffic.steps).filter(
+      ({ atMs }) => atMs >= recovery.endedMs,
+    );
+    const fed = new Set(later.map(sourceKey));
+    const helped = new Set(circumstances.earlyDeliveries.map(sourceKey));
+    const slow = recovery.slowerThan(this.limitMs);
+    return slow.map(sourceKey).every((key) => helped.has(key) && !fed.has(key)) ? slow[0]! : null;
   }
 
   #isOnItsOwn(stream: string, isCumulative: boolean): boolean {

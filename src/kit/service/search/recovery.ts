@@ -112,6 +112,13 @@ export class Recovery {
     return workedMs === null ? null : workedMs - this.#endedMs;
   }
 
+  /** The last step of each source that gave work after the fault, but not within this time. */
+  slowerThan(ms: number): Step[] {
+    return this.#firstLaterWork().flatMap(({ last, toMs }) =>
+      toMs > this.#endedMs + ms && toMs < Infinity ? last : [],
+    );
+  }
+
   /** Whether it has yet to show work. Until the first ack of a consumer, its mere deliveries do not. */
   awaitsWorkFrom(stream: string): boolean {
     return (

@@ -1,7 +1,28 @@
 import { expect, it } from 'vitest';
 import { Help, type Helped } from '../../../../../src/kit/service/search/help.js';
 import { Recovery } from '../../../../../src/kit/service/search/recovery.js';
-import { stepsOf } from '../../../../support/nats/steps.js';
+import { stepsOf, type Handled } from '../../../../support/nats/steps.js';
+
+const LATE = { subject: 'in.a', receivedMs: 3_990, ackedMs: 4_000 };
+
+function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []): string | null {
+  const recovery = new Recovery({
+    teamOf: () => 'shop',
+    counts: () => true,
+    consumerOf: () => '',
+    isSubscribed: () => true,
+  });
+  recovery.begin();
+  recovery.end(1_000);
+  const steps = stepsOf(messages);
+  for (const step of steps) recovery.add(step);
+  return new Help({
+    recovery,
+    options: { recoverWithin: '2s' },
+    target: { parts: { traffic: { steps, failedPublishes } } },
+    circumstances: { earlyDeliveries: steps.filter(({ attempt }) => attempt === 2) },
+  } as Helped).excuse;
+}
 
 it.each<[string, [number, number][], boolean]>([
   ['none fails', [], false],
@@ -25,18 +46,13 @@ it.each<[string, [number, number][], boolean]>([
 ])(
   "a recovery from 1 s to 4 s may take 2 s. Of the test's publishes, %s",
   (_, spans, isExcused) => {
-    const recovery = new Recovery({
-      teamOf: () => 'shop',
-      counts: () => true,
-      consumerOf: () => '',
-      isSubscribed: () => true,
-    });
-    recovery.begin();
-    recovery.end(1_000);
-    for (const step of stepsOf([{ subject: 'in.a', receivedMs: 3_990, ackedMs: 4_000 }]))
-      recovery.add(step);
-    const traffic = { failedPublishes: spans.map(([fromMs, toMs]) => ({ fromMs, toMs })) };
-    const helped = { recovery, options: { recoverWithin: '2s' }, target: { parts: { traffic } } };
-    expect(new Help(helped as Helped).excuse !== null).toBe(isExcused);
+    const failedPublishes = spans.map(([fromMs, toMs]) => ({ fromMs, toMs }));
+    expect(excuseOf([LATE], failedPublishes) !== null).toBe(isExcused);
   },
 );
+
+it('a late redelivery blames the service only if new work waited for it', () => {
+  const repeated = { ...LATE, again: { seq: 1, attempt: 2 } };
+  expect(excuseOf([repeated])).toContain('send one more message on in.a');
+  expect(excuseOf([repeated, LATE])).toBeNull();
+});
