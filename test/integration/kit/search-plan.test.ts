@@ -6,12 +6,17 @@ import type { Baseline, KnownService } from '../../../src/kit/service/search/bas
 import {
   idleInstances,
   kindsMissingIn,
+  mergedSites,
   repliesInParts,
 } from '../../../src/kit/service/search/blind-spots.js';
 import { Coverage } from '../../../src/kit/service/search/coverage.js';
 import type { FaultPoint, ServiceFault } from '../../../src/kit/service/search/fault-point.js';
 import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';
-import { withOccurrences } from '../../../src/kit/service/search/paths.js';
+import {
+  deliveryName,
+  newInputsIn,
+  withOccurrences,
+} from '../../../src/kit/service/search/paths.js';
 import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
 import type { Trial } from '../../../src/kit/service/search/report.js';
@@ -19,7 +24,6 @@ import { sourcesMet } from '../../../src/kit/service/search/late-sources.js';
 import { missedConsumers } from '../../../src/kit/service/search/missed-consumers.js';
 import { goalsWith } from '../../../src/kit/service/search/goal.js';
 import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js';
-import { newInputsIn } from '../../../src/kit/service/search/paths.js';
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
 import { sourcesLeftOut } from '../../../src/kit/service/search/work-points.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
@@ -1546,4 +1550,53 @@ it('a request gets signals if only its repetition is answered', () => {
     ({ delay = '' }) => parseInt(delay) > 100,
   );
   expect(new Set(late.map(({ nth }) => nth))).toEqual(new Set([1]));
+});
+
+describe('the answers to a rare kind', () => {
+  const paced = (kinds: string): Handled[] =>
+    Array.from(kinds, (kind, at) => ({
+      subject: `in.${kind}`,
+      receivedMs: 100 * at,
+      ackedMs: 100 * at + 10,
+    }));
+
+  it('get a point if they are publish acknowledgements that no handler awaits', () => {
+    const messages = paced('aaaaaaaaab');
+    const sent = messages.flatMap(({ receivedMs }, at): TimedStep[] => {
+      const step = { service: 'shop', subject: 'out.done', label: String(at), isLost: false };
+      return [
+        { ...step, kind: 'publish', atMs: receivedMs + 5 },
+        { ...step, kind: 'publishAck', stream: 'OUT', atMs: receivedMs + 20 },
+      ];
+    });
+    const steps = [...stepsOf(messages), ...sent].sort((one, other) => one.atMs - other.atMs);
+    expect(pointsOf(baselineOf(messages, { steps }), 'losePublishAck')).toContainEqual(
+      expect.objectContaining({ nth: 10, staysOpen: true }),
+    );
+  });
+
+  it('get a point and are named if they are too few to tell their kinds', () => {
+    const baseline = baselineOf(
+      paced('ababab').map((each, at) => (at < 2 ? { ...each, end: 'term' } : each)),
+    );
+    expect(new Set(pointsOf(baseline, 'loseTerm').map(({ nth }) => nth))).toEqual(new Set([1, 2]));
+    expect(mergedSites(baseline)).toEqual(['a difference among the subjects of in.*']);
+  });
+});
+
+it('a point has not met its request if the headers differ', () => {
+  const [one, other] = ['1', '2'].map((headersDigest) =>
+    deliveryName({ ...deliveryOf(1), kind: 'request', headersDigest }),
+  );
+  expect(one).not.toBe(other);
+});
+
+it('a signal meets the start of a handler that an overlap makes look shorter', () => {
+  const baseline = baselineOf([
+    { subject: 'in.order', receivedMs: 0, ackedMs: 200 },
+    { subject: 'in.refund', receivedMs: 30, ackedMs: 510 },
+    { subject: 'in.refund', receivedMs: 600, ackedMs: 1_080 },
+  ]);
+  const points = pointsOf(baseline, 'sigterm').filter(({ at }) => at === undefined);
+  expect(points).toContainEqual(expect.objectContaining({ subject: 'in.refund', delay: '1ms' }));
 });

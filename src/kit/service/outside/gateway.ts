@@ -93,7 +93,10 @@ async function forward(
     ...stepOf(method, path, given.body),
     door,
     requestId: randomUUID(),
-    headersDigest: digestOf(asked.rawHeaders.join('\n')),
+    // The port differs in each trial.
+    headersDigest: digestOf(
+      JSON.stringify({ ...asked.headers, host: asked.headers.host?.replace(/:\d+$/, '') }),
+    ),
   };
   const length = given.body.length > 0 && asked.headers['content-length'] === undefined;
   const headers = [

@@ -52,8 +52,6 @@ export class ClientObserver implements ConnectionObserver {
   readonly #traffic: Traffic;
   readonly #service: string | null;
   readonly #connections = new Set<Connection>();
-  /** The subjects of the messages that consumers have delivered to it, by their ack subjects. */
-  readonly #subjects = new Map<string, string>();
   /** The consumer that feeds each subscription, by its subject, which outlasts a reconnect. */
   readonly #feeds = new Map<string, Feed>();
   /** The reply subjects of its polls and acks. With a custom inbox prefix nothing else marks them. */
@@ -70,6 +68,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #consumers = new Map<string, true>();
   /** The requests that it has received, by reply subject. Another client may listen to the same ones. */
   readonly #received = new Map<string, OwnStep>();
+  /** By subscription and reply subject. A client may use one for all its requests. */
+  readonly #requestCounts = new Map<string, number>();
   #process: ClientProcess;
   #refusal: Refusal = { fits: () => false, untilMs: 0 };
   #refused = 0;
@@ -208,7 +208,7 @@ export class ClientObserver implements ConnectionObserver {
     if (delivery !== null) {
       setBounded(this.#feeds, subscription, delivery);
       setBounded(this.#used, subscription, true);
-      setBounded(this.#subjects, reply!, subject);
+      setBounded(this.#traffic.deliveredSubjects, reply!, subject);
       return this.#onDelivery(frame, delivery, connection);
     }
     const request = this.#traffic.requests.get(subject);
@@ -224,7 +224,8 @@ export class ClientObserver implements ConnectionObserver {
     const kind = reply === null ? 'message' : 'request';
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
     if (reply === null) return this.#pass(step, connection.isOpen);
-    const asked = { ...step, headersDigest: digestOf(headers), requestId: digestOf(reply) };
+    const requestId = this.#nextRequestId(`${subscription} ${reply}`);
+    const asked = { ...step, headersDigest: digestOf(headers), requestId };
     for (const each of [this.#received, this.#traffic.received]) setBounded(each, reply, asked);
     return this.receive(asked, connection);
   }
@@ -243,6 +244,12 @@ export class ClientObserver implements ConnectionObserver {
     const passes = this.#pass({ ...step, ...defined({ handling }) }, isOpen);
     inHand.finish(this.#named(step), timestamp(), withEarlier);
     return passes;
+  }
+
+  #nextRequestId(route: string): string {
+    const count = (this.#requestCounts.get(route) ?? 0) + 1;
+    setBounded(this.#requestCounts, route, count);
+    return `${digestOf(route)} ${count}`;
   }
 
   #newProcess(): ClientProcess {
@@ -361,7 +368,7 @@ export class ClientObserver implements ConnectionObserver {
     const record = this.#traffic.stream(stream).consumer(consumer);
     if (reportsProgress(frame.payload) && connection.isOpen) record.addProgress(seq);
     if (kind === null) return connection.isOpen;
-    const subject = this.#subjects.get(frame.subject) ?? frame.subject;
+    const subject = this.#traffic.deliveredSubjects.get(frame.subject) ?? frame.subject;
     if (this.#service !== null) this.#traffic.answeredStreams.add(stream);
     const withEarlier = kind === 'ack' && record.config['ack_policy'] === 'all';
     const passes = this.finish(stepOf(kind, subject, delivery), connection, withEarlier);

@@ -106,6 +106,8 @@ export class Traffic {
   readonly requests = new Map<string, OpenRequest>();
   /** The requests that clients have received, by reply subject. Another client may answer them. */
   readonly received = new Map<string, Omit<Step, 'service'>>();
+  /** By ack subject. Another client may acknowledge a delivery. */
+  readonly deliveredSubjects = new Map<string, string>();
   /** By service. A log is sampled before each step, so that its lines and the steps keep order. */
   readonly logs = new Map<string, { sample(): void }>();
   /** Whether some connection could not be read, so that the records are incomplete. */

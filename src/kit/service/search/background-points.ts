@@ -19,7 +19,8 @@ interface Paced {
   readonly known: readonly Shape[];
   /** The exchanges at those points. */
   readonly struck: readonly Exchange[];
-  readonly inTurn: readonly Exchange[];
+  /** The exchanges for all messages. */
+  readonly inHandlers: readonly Exchange[];
 }
 
 /** An exchange by its index, and what recognises it in another trial. */
@@ -72,10 +73,10 @@ export function amidBurst(
 
 /**
  * Those that came more than once belong to a poll, to a path that few messages take, or to requests that
- * lockstep does not see. Those that the paced trial lacked belong to a batch.
+ * lockstep does not see. Those that no message of the paced trial needed belong to a batch or a timer.
  */
-function bySize(own: readonly Exchange[], { known, inTurn }: Paced): Choice[] {
-  const paced = inTurn.slice(0, SAMPLE);
+function bySize(own: readonly Exchange[], { known, inHandlers }: Paced): Choice[] {
+  const paced = inHandlers.slice(0, SAMPLE);
   const shapes = [...known];
   const choices: Choice[] = [];
   for (const [at, exchange] of own.entries()) {

@@ -5,7 +5,7 @@ import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/description
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { furtherReplies, pathsOf, portSuffix } from './paths.js';
-import { groupBy, siteOf, siteText, sitesIn, type Site } from './sites.js';
+import { causeRule, groupBy, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** It stands for the limits that all searches share, which the manual lists. */
 export const ANYTHING_ELSE =
@@ -97,7 +97,8 @@ export function mergedSites({ services, streams }: Baseline): string[] {
       sitesIn(own, streams),
     ),
   );
-  const patterns = [...new Set(sites.flatMap(mergedSubjects))];
+  const answers = services.flatMap(({ steps }) => mixedAnswers(steps, streams));
+  const patterns = [...new Set([...sites, ...answers].flatMap(mergedSubjects))];
   return [
     ...(patterns.length === 0
       ? []
@@ -122,6 +123,19 @@ export function kindsMissingIn(
       seen.has(`${at}${port}`) ? [] : `${siteText(where)}${port}`,
     ),
   );
+}
+
+/** The sites of answers to several kinds. Only a count leads a point to each of those. */
+function mixedAnswers(steps: readonly Step[], streams: Baseline['streams']): Site<Step>[] {
+  const causeOf = causeRule(steps, streams);
+  return ['ack', 'term', 'reply', 'publishAck']
+    .flatMap((answer) =>
+      sitesIn(
+        steps.filter(({ kind }) => kind === answer),
+        streams,
+      ),
+    )
+    .filter((site) => new Set(site.steps.map(causeOf)).size > 1);
 }
 
 /** `orders.*.paid` for `orders.17.paid` and `orders.18.paid`. The list is empty if it has one subject. */

@@ -176,7 +176,12 @@ function usesIn(baseline: Baseline): Use[] {
         .flatMap(({ typical }) => shapesOf(typical.own))
         .filter((shape) => !late.some((each) => fits(each, shape)));
       const struck = handled.flatMap(({ typical }) => typical.own);
-      const background = backgroundGoals(exchanges, { known, struck, inTurn }, where);
+      const sample = inputsIn(paced.steps).slice(0, SAMPLE.exchanges);
+      const byInput = new Map(
+        sample.map((each) => [each, exchangesFor(each, paced.steps, inTurn)]),
+      );
+      const inHandlers = [...new Set([...byInput.values()].flat())];
+      const background = backgroundGoals(exchanges, { known, struck, inHandlers }, where);
       const loaded = loadGoals(service, exchanges, struck.length > 0 ? known : [], baseline);
       const ofKinds = kindGoals(
         sites.map(handlerAt),
@@ -184,10 +189,8 @@ function usesIn(baseline: Baseline): Use[] {
         { service, dependency },
         baseline,
       );
-      const sample = new Set(inputsIn(paced.steps).slice(0, SAMPLE.exchanges));
       const opens = (input: TimedStep): boolean =>
-        sample.has(input) &&
-        exchangesFor(input, paced.steps, inTurn).some(({ previous }) => previous === null);
+        byInput.get(input)?.some(({ previous }) => previous === null) === true;
       const opened = afterLastOpening(paced, opens, baseline)
         .filter(({ hold }) =>
           ofKinds.every(({ points: [other] }) => other!.at !== 'idle' || other!.hold !== hold),

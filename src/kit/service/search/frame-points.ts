@@ -7,7 +7,7 @@ import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js'
 import { furtherReplies } from './paths.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
 import { numbersOf } from './sends.js';
-import { isAt, partsOf, sitesIn } from './sites.js';
+import { causeRule, isAt, partsOf, sitesIn } from './sites.js';
 
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
@@ -39,12 +39,13 @@ export function atFrames(
     const isMeant = (step: Step): boolean => !toStream || isStored(step);
     // No work follows the last frame, so it shows no recovery.
     const hasEdge = edge === 'first' || (edge === 'last' && options.recoverWithin === undefined);
-    const goals = baseline.services.flatMap(({ name: service, steps }) =>
-      sitesIn(
+    const goals = baseline.services.flatMap(({ name: service, steps }) => {
+      const causeOf = causeRule(steps, baseline.streams);
+      return sitesIn(
         steps.filter((step) => isTriggeredBy(trigger, step)),
         baseline.streams,
       )
-        .flatMap((site) => partsOf(site, (step) => String(isMeant(step))))
+        .flatMap((site) => partsOf(site, (step) => `${isMeant(step)} ${causeOf(step)}`))
         .filter((site) => isMeant(site.steps[0]!))
         .flatMap((site) => byHandler(site, steps, baseline))
         .flatMap((site) =>
@@ -62,8 +63,8 @@ export function atFrames(
               ...(path && { path }),
             };
           }),
-        ),
-    );
+        );
+    });
     if (goals.length > 0) return goals;
     if (baseline.isOpaque) return HIDDEN;
     return absent(toStream ? 'no service published on a subject of a stream' : NO_FRAMES[trigger]!);

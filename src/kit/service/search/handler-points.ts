@@ -147,7 +147,7 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
       delays(Math.max(coveredMs, guessedMsOf(service))),
     );
   }
-  const timesMs = own.map(({ handling }) => handling!.workMs ?? 0);
+  const timesMs = own.map(workMsOf);
   const [workMs, lengthMs] = [medianOf(timesMs), maxOf(timesMs)];
   const heldMs = medianOf(own.map(heldMsOf));
   // The message that was held for the shortest time has waited least in a queue. An early one is
@@ -163,7 +163,10 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
     heldMs > 1.5 * leastMs;
   // The start of its handler may lie in the time of an earlier message.
   const mayBeginEarlier = leastMs - minOf(timesMs) > LONG_MS && isSideBySide(own[0]!, service);
+  // An overlap makes a handler look shorter than it is for a message that comes alone.
+  const mayBeCutShort = leastMs - workMs > LONG_MS && !own.every(hasWaited);
   const mayOverlap =
+    mayBeCutShort ||
     mayQueueInside ||
     mayBeginEarlier ||
     (heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs));
@@ -190,9 +193,7 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
 /** Whether a message of this source has ended too soon after the one before it, for what its subject takes alone. */
 function isSideBySide(step: Step, { steps }: KnownService): boolean {
   const ends = steps.filter((each) => each.handling && sourceKey(each) === sourceKey(step));
-  const workMsOf = ({ handling }: TimedStep): number => handling!.workMs ?? 0;
   return [...groupBy(ends, ({ subject }) => withoutIds(subject)).values()].some((own) => {
-    const hasWaited = (end: TimedStep): boolean => heldMsOf(end) > AS_QUICK * workMsOf(end);
     const [alone, behind] = [own.filter((end) => !hasWaited(end)), own.filter(hasWaited)];
     if (alone.length === 0 || behind.length === 0) return false;
     return minOf(alone.map(heldMsOf)) > Math.max(LONG_MS, 2 * medianOf(behind.map(workMsOf)));
@@ -222,6 +223,14 @@ function typicalNth({ steps, places, ends }: Path, medianMs: number, round: numb
   const typical = places.filter((_, at) => isTypical(steps[at]!));
   const planned = nthIn({ places }, round);
   return typical.find((place) => place >= planned) ?? typical.at(-1) ?? planned;
+}
+
+function hasWaited(end: TimedStep): boolean {
+  return heldMsOf(end) > AS_QUICK * workMsOf(end);
+}
+
+function workMsOf({ handling }: TimedStep): number {
+  return handling!.workMs ?? 0;
 }
 
 function heldMsOf({ handling, atMs }: TimedStep): number {

@@ -95,8 +95,8 @@ export function aimAt(of: string, steps: readonly Step[]): Pick<Goal, 'path'> {
 }
 
 /** The same in another trial, whatever its consumer is called. */
-export function deliveryName({ label, attempt = 1 }: Step): string {
-  return `${label} ${attempt}`;
+export function deliveryName({ label, attempt = 1, headersDigest }: Step): string {
+  return `${label} ${headersDigest ?? attempt}`;
 }
 
 /** The words for the path that this step ends. Empty: a first delivery that went well. */

@@ -224,7 +224,7 @@ function rangeOf(from: number, length: number): number[] {
 
 /**
  * For each step at which its instance had a message in hand, the next step of each source that finished
- * one of those. The earliest comes first.
+ * one of those. The earliest comes first. A handler need not await a publish, so its acknowledgement goes by the publish.
  */
 function endsAfter(steps: readonly TimedStep[]): Map<TimedStep, TimedStep[]> {
   const ends = new Map<TimedStep, TimedStep[]>();
@@ -239,7 +239,24 @@ function endsAfter(steps: readonly TimedStep[]): Map<TimedStep, TimedStep[]> {
         open.sort((one, other) => one.atMs - other.atMs),
       );
   }
+  for (const [ack, publish] of confirmedPublishes(steps)) {
+    const own = ends.get(publish);
+    if (own === undefined) ends.delete(ack);
+    else ends.set(ack, own);
+  }
   return ends;
+}
+
+/** The publish of each acknowledgement. Equal ones are confirmed in order, but some ask for no response. */
+function confirmedPublishes(steps: readonly TimedStep[]): Map<TimedStep, TimedStep> {
+  const confirmed = new Map<TimedStep, TimedStep>();
+  const waiting = new Map<string, TimedStep[]>();
+  for (const step of steps.toReversed().filter((each) => isPublishing([each]))) {
+    const acks = getOrInsert(waiting, `${step.service} ${step.label}`, () => []);
+    if (step.kind === 'publishAck') acks.push(step);
+    else if (acks.length > 0) confirmed.set(acks.shift()!, step);
+  }
+  return confirmed;
 }
 
 /** As the ack with which a framework follows a term. */

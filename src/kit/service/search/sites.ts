@@ -5,7 +5,7 @@
 import { getOrInsert } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { matches } from '../../../verify/selection.js';
-import type { Step } from '../proxy/traffic.js';
+import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { FaultPoint } from './fault-point.js';
 
 export type Source = Pick<FaultPoint, 'stream' | 'consumer' | 'subject'>;
@@ -136,6 +136,30 @@ export function siteOf<S extends Step>(
       .map((token) => Number(token === '*'))
       .join('');
   return fitting.sort((one, other) => rankOf(one).localeCompare(rankOf(other)))[0] ?? null;
+}
+
+/**
+ * The same for the answers to one kind of input or publish. A few answers by themselves may look like one kind.
+ *
+ * @param steps  all of a service
+ */
+export function causeRule(
+  steps: readonly Step[],
+  streams: readonly KnownStream[],
+): (answer: Step) => string {
+  const inputs = sitesIn(inputsIn(steps), streams);
+  const publishes = sitesIn(
+    steps.filter(({ kind }) => kind === 'publish'),
+    streams,
+  );
+  return (answer) => {
+    const { service, kind, label, subject } = answer;
+    const site =
+      kind === 'publishAck' || kind === 'publish'
+        ? siteOf({ service, kind, label, subject }, publishes, streams)
+        : siteOf(answer, inputs, streams);
+    return JSON.stringify(site?.where ?? null);
+  };
 }
 
 /**

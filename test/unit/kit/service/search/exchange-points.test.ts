@@ -376,3 +376,10 @@ it('each of the calls that a handler makes side by side gets a point, in whateve
     new Set(sizes.map((bytes) => ({ bytes, after: null, nth: 1 }))),
   );
 });
+
+it('the only exchange of a timer gets a point', () => {
+  const handlers = MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1] as const);
+  const baseline = baselineOf([...onConnection([[-300, 900, 0]]), ...onConnection(handlers)]);
+  const goals = atExchanges('request')({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  expect(goals.map(({ shape }) => shape?.bytes)).toContain(900);
+});

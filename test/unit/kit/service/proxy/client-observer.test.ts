@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
+import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
+import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+
+function connect(traffic: Traffic, service: string): Connection {
+  return new Connection(new ClientObserver(traffic, service), null, () => 0);
+}
+
+it('requests with one reply subject differ, and each is the same for all who get it', () => {
+  const traffic = new Traffic();
+  for (const service of ['shop', 'shop-2'])
+    connect(traffic, service).back.write('MSG do 1 _INBOX.me 0\r\n\r\n'.repeat(2));
+  const [first, second, ...others] = traffic.steps.map(({ requestId }) => requestId);
+  expect(first).not.toBe(second);
+  expect(others).toEqual([first, second]);
+});
+
+it('the ack of a message that another service has received has its subject', () => {
+  const traffic = new Traffic();
+  const ack = '$JS.ACK.S.c.1.1.1.0.0';
+  connect(traffic, 'dispatcher').back.write(`MSG jobs 1 ${ack} 0\r\n\r\n`);
+  connect(traffic, 'worker').there.write(`PUB ${ack} 0\r\n\r\n`);
+  expect(traffic.steps.at(-1)).toMatchObject({ kind: 'ack', subject: 'jobs' });
+});
