@@ -2,7 +2,7 @@
 import { setBounded } from '../../../base/collections.js';
 import { timestamp } from '../clock.js';
 import { InHand, type Unfinished } from './in-hand.js';
-import { type OpenRequest, type Step } from './traffic.js';
+import type { OpenRequest, Step } from './traffic.js';
 
 /** NATS clients wait 5 s for a response by default. A retry is expected within this time. */
 const RETRY_WITHIN_MS = 7_000;

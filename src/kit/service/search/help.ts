@@ -19,7 +19,7 @@ const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
 const LEAVE_TIMERS: readonly ServiceFault[] = ['dependencyOutage', 'loseDependencyResponse'];
 
 /** @internal */
-export interface Helped {
+interface Helped {
   readonly point: FaultPoint;
   readonly options: ArmOptions;
   readonly target: FaultTarget;

@@ -298,23 +298,27 @@ onServers('the readings of a stream', () => {
   });
 
   it.each([
-    [30, 'lingering'],
-    [120, null],
-  ])('show an excess only once, with a max_age of %i s: %s', async (seconds, symptom) => {
-    const read = vi.spyOn(StreamCopies.prototype, 'read');
-    read.mockImplementationOnce(async function (this: StreamCopies, origin) {
-      const excess = {
-        symptom: 'lingering',
-        amount: 1,
-        parts: ['max_msgs'],
-        text: 'too many',
-      } as const;
-      return { ...(await this.read(origin)), flaws: [excess] };
-    });
-    const streams = [{ config: { name: 'S', max_age: seconds * 1e9 } }];
-    const { summary } = await runHarmed({ servers: 1, streams });
-    expect(summary.streams[0]!.symptom).toBe(symptom);
-  });
+    [30, {}, 'lingering'],
+    [30, { allow_msg_ttl: true, subject_delete_marker_ttl: 1e9 }, 'lingering'],
+    [120, {}, null],
+  ])(
+    'show an excess only once, with a max_age of %i s and %j: %s',
+    async (seconds, markers, symptom) => {
+      const read = vi.spyOn(StreamCopies.prototype, 'read');
+      read.mockImplementationOnce(async function (this: StreamCopies, origin) {
+        const excess = {
+          symptom: 'lingering',
+          amount: 1,
+          parts: ['max_msgs'],
+          text: 'too many',
+        } as const;
+        return { ...(await this.read(origin)), flaws: [excess], excess: [excess] };
+      });
+      const streams = [{ config: { name: 'S', max_age: seconds * 1e9, ...markers } }];
+      const { summary } = await runHarmed({ servers: 1, streams });
+      expect(summary.streams[0]!.symptom).toBe(symptom);
+    },
+  );
 
   it('weigh the followers of a work queue, which cannot be read', async () => {
     const real: ClusterMonitor['copiesOf'] = Reflect.get(ClusterMonitor.prototype, 'copiesOf');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Help, type Helped } from '../../../../../src/kit/service/search/help.js';
+import { Help } from '../../../../../src/kit/service/search/help.js';
 import { Recovery } from '../../../../../src/kit/service/search/recovery.js';
 import { stepsOf, type Handled } from '../../../../support/nats/steps.js';
 
@@ -21,7 +21,7 @@ function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []):
     options: { recoverWithin: '2s' },
     target: { parts: { traffic: { steps, failedPublishes } } },
     circumstances: { earlyDeliveries: steps.filter(({ attempt }) => attempt === 2) },
-  } as Helped).excuse;
+  } as never).excuse;
 }
 
 it.each<[string, [number, number][], boolean]>([
