@@ -3,7 +3,7 @@
  * replica under its sequence, unless a limit or a client can have removed it. An unanswered message
  * may be stored, but then on all replicas and only once.
  */
-import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
+import { getOrInsert, minOf, sumOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { numberOf } from '../base/json.js';
 import { counted, duration, grouped, groupedRange } from '../base/text.js';
@@ -19,8 +19,9 @@ import {
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
-import { MARKER_BYTES, periodsOn, writesMarkers } from './limits.js';
+import { periodsOn, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
+import { unknownEntries, type Clues } from './unknown-entries.js';
 
 /** A marker can overtake a message for about as long as a publish may take. */
 const MARKER_RACE_MS = 5_000;
@@ -28,14 +29,8 @@ const MARKER_RACE_MS = 5_000;
 export const EARLIER = 'during the run, a replica';
 
 export interface Expectation
-  extends History, Pick<Disturbances, 'passedUntilMs' | 'overMs' | 'isVoid'> {
+  extends History, Clues, Pick<Disturbances, 'passedUntilMs' | 'overMs'> {
   readonly published: readonly Published[];
-  /** A message's subject in this stream; null: the stream does not select the message. */
-  readonly subjectOf: (message: Published) => string | null;
-  /** The delete markers that were read, by sequence. */
-  readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
-  /** The highest sequence that a server has reported, also since the last sighting. */
-  readonly reached?: number;
   /** The servers whose files a fault has damaged. They may take their time to repair that. */
   readonly damaged?: ReadonlySet<string>;
   /** For a mirror: the check of its origin. */
@@ -199,20 +194,11 @@ function ownSubjectOf({ headerBytes, subject }: Published, seq: number): string 
 
 /** The messages that the stream selects, and the sequences that may have held an unknown one. */
 function entriesOf(
-  {
-    published,
-    subjectOf,
-    periods,
-    watched,
-    markers,
-    reached = 0,
-    passedUntilMs,
-    overMs,
-    isVoid,
-  }: Expectation,
+  expectation: Expectation,
   found: Checked['found'],
   hasMarkers: boolean,
 ): { entries: Placed[]; foreign: SeqRange[] } {
+  const { published, subjectOf, periods, passedUntilMs, overMs } = expectation;
   const placed = published
     .flatMap((message) => {
       const seq = message.seq ?? found.get(message);
@@ -220,26 +206,8 @@ function entriesOf(
     })
     .sort((one, other) => one.seq - other.seq);
   const unplaced = published.filter((message) => message.seq === null && !found.has(message));
-  const unknown = hasMarkers ? Infinity : unplaced.length;
-  // The markers after the last message push out older ones too.
-  const lasts = [...watched.sightings.values()].flat().map(({ last }) => last);
-  const holes = holesIn(placed, hasMarkers ? maxOf([reached, ...lasts]) : 0, unknown + 1);
-  const sizes = unplaced.map((message) => bytesOf(message, subjectOf(message)));
-  const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...sizes]);
-  const open = new Set(unplaced.flatMap((each) => (isVoid(each) ? [] : (subjectOf(each) ?? []))));
-  const candidatesAt = (seq: number): ReadonlySet<string> => {
-    const marked = markers?.get(seq)?.subject;
-    return marked === undefined ? open : new Set(open.has(marked) ? [marked] : []);
-  };
   const entries = [
-    ...holes.map((hole): Placed => ({
-      ...hole,
-      subject: null,
-      candidates: candidatesAt(hole.seq),
-      bytes,
-      size: 0,
-      message: null,
-    })),
+    ...unknownEntries(expectation, { placed, unplaced, hasMarkers }),
     ...placed.flatMap(({ seq, message }): Placed[] => {
       const subject = subjectOf(message);
       const { sentMs, size } = message;
@@ -316,23 +284,4 @@ function reportStrays(
     const symptom = origin === null ? 'duplicated' : 'shifted';
     if (own !== seq) report(symptom, EARLIER, seq, `message ${grouped(own)} as ${grouped(seq)}`);
   }
-}
-
-/** The highest sequences without a known message, at most `count`, each with its earliest time. They go on up to `last`. */
-function holesIn(
-  placed: readonly { readonly seq: number; readonly message: Published }[],
-  last: number,
-  count: number,
-): Pick<Placed, 'seq' | 'sentMs'>[] {
-  const holes = [];
-  for (let at = placed.length; at > 0; at--) {
-    const before = placed[at - 1]!;
-    for (
-      let seq = (placed[at]?.seq ?? last + 1) - 1;
-      seq > before.seq && holes.length < count;
-      seq--
-    )
-      holes.push({ seq, sentMs: before.message.sentMs });
-  }
-  return holes;
 }

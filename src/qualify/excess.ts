@@ -3,7 +3,7 @@ import { maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { isInMemory, limitOf, refusingLimits } from './config.js';
-import type { Published } from './ledger.js';
+import { bytesOf, type Published } from './ledger.js';
 import { appliedFromMs, EXPIRY_GRACE_MS, RECORD_BYTES, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import type { ReportedCopy } from './misreports.js';
@@ -53,7 +53,12 @@ const MEASURES = {
     let bytes = marked.length * (recordBytes + MARKER_BYTES_MIN);
     return [...held.values()].filter((message) => {
       const size = sizes?.get(message) ?? message.size;
-      bytes += size + Buffer.byteLength(subjectOf(message) ?? '') + recordBytes;
+      const subject = subjectOf(message) ?? '';
+      // A file also has the length of the headers. Those of a workload are only estimated.
+      const isExact = recordBytes === RECORD_BYTES.file && message.headerBytes === undefined;
+      bytes +=
+        recordBytes +
+        Math.max(size + Buffer.byteLength(subject), isExact ? bytesOf(message, subject) : 0);
       return bytes > limit;
     }).length;
   },

@@ -57,9 +57,9 @@ export class LastLook {
   }
 
   #losses(readMs: number, copies: readonly Copy[], { removedMs }: Checked): Obstacle[] {
-    const { config, hasMarkers, mayLackMessages, watch } = this.#stream;
+    const { config, mayHoldMarkers, mayLackMessages, watch } = this.#stream;
     // A marker can remove the messages of its subject.
-    if ((hasMarkers && mayLackMessages) || copies.length === 0) return [];
+    if ((mayHoldMarkers && mayLackMessages) || copies.length === 0) return [];
     // The followers of a queue were not read, and have to keep what their leader has to.
     const all = isQueue(config)
       ? (this.#recovery.replicas.servers ?? []).map((server) => ({ ...copies[0]!, server }))

@@ -186,8 +186,8 @@ export class Leftovers {
 
   /** The most that a replica may keep, also one that cannot be read. */
   get #unspent(): number {
-    const { name, ledger, clients, origin, hasMarkers } = this.#stream;
-    if (origin !== null || hasMarkers) return Infinity;
+    const { name, ledger, clients, origin, mayHoldMarkers } = this.#stream;
+    if (origin !== null || mayHoldMarkers) return Infinity;
     const named = new Set<number>();
     let [open, unanswered] = [0, 0];
     for (const message of ledger.messages) {

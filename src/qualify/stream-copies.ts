@@ -104,12 +104,12 @@ export class StreamCopies {
         ? this.#checkSources(copies)
         : checkCopies(this.#expectationOf(this.#stream, origin?.() ?? null), copies);
     const checked = check();
-    const { origin: input, config, ledger, hasMarkers, watch } = this.#stream;
+    const { origin: input, config, ledger, mayHoldMarkers, watch } = this.#stream;
     const periods = this.#stream.periods(Date.now());
     const { last } = this.#options.monitor.furthest(this.#stream.name);
     const weights = weightsIn(this.#stream);
     const miscounts = [
-      ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers)),
+      ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, mayHoldMarkers)),
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
       ...unevenMarkers(this.#stream, copies),
       ...(mayLag ? [] : this.#stream.places.beyond(last, this.#recovery.beganMs)),
@@ -190,7 +190,17 @@ export class StreamCopies {
     const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
     const published = ledger.messages;
     const reached = this.#options.monitor.furthest(stream.name).last;
-    return { published, subjectOf, reached, passedUntilMs, overMs, isVoid, damaged, ...history };
+    return {
+      published,
+      subjectOf,
+      reached,
+      excluded: stream.excludedMarkers,
+      passedUntilMs,
+      overMs,
+      isVoid,
+      damaged,
+      ...history,
+    };
   }
 
   #checkSources(copies: readonly Copy[]): Checked {

@@ -101,10 +101,11 @@ export class StreamJudge {
     const seen = seenIn(reading.copies, reading.checked, this.stream);
     this.#inspected = await this.#recovery.inspectConsumers(seen?.held ?? new Map());
     if (!this.#isOpen) return;
-    this.#earlier = findingsOf(reading);
-    if (reading.failures.length > 0) untested.push(SKIPPABLE.contentWithinLimits);
     // A full stream refuses the marker without which it cannot remove a message. Upstream: filestore.go, handleRemovalOrSdm.
     const mayBeStuck = this.stream.ownsMarkers && new Room(this.stream).mayBeFull;
+    const flaws = reading.flaws.filter(({ parts }) => !(mayBeStuck && parts.includes('max_age')));
+    this.#earlier = findingsOf({ ...reading, flaws });
+    if (reading.failures.length > 0) untested.push(SKIPPABLE.contentWithinLimits);
     if (seen !== null && !mayBeStuck) await this.#cleanUp(seen);
     const writers = [...workloads].flatMap(([name, each]) => (name === 'lifecycle' ? [] : each));
     if (await this.#recovery.hasRoomForSteps()) {
@@ -287,8 +288,8 @@ export class StreamJudge {
   }
 
   #misappliedLimits(): Obstacle[] {
-    const { origin, hasMarkers, ledger, publisher, subjectOf, watch } = this.stream;
-    if (origin !== null || hasMarkers) return [];
+    const { origin, mayHoldMarkers, ledger, publisher, subjectOf, watch } = this.stream;
+    if (origin !== null || mayHoldMarkers) return [];
     return misappliedLimits({
       messages: ledger.messages,
       refused: publisher.refused,

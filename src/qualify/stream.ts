@@ -210,6 +210,27 @@ export class TestedStream {
     return [this, ...this.origins].some((stream) => stream.periods(0).some(writesMarkers));
   }
 
+  /** Whether one can have been written by now. That takes a message which has expired. */
+  get mayHoldMarkers(): boolean {
+    if (!this.hasMarkers) return false;
+    const all = [this, ...this.origins];
+    const agesMs = all.flatMap((each) =>
+      each.periods(0).map(({ facts }) => facts.maxAgeMs || Infinity),
+    );
+    const dueMs = Date.now() + CLOCK_SLACK_MS - minOf(agesMs);
+    const mayExpire = ({ sentMs, headers }: Published): boolean =>
+      sentMs <= dueMs || headers?.['Nats-TTL'] !== undefined;
+    return all.some(({ markers, ledger }) => markers.size > 0 || ledger.messages.some(mayExpire));
+  }
+
+  /** For a mirror: the sequences of its origin's markers that its filter excludes. */
+  get excludedMarkers(): Set<number> {
+    const read = [...(this.origin?.markers ?? [])];
+    return new Set(
+      read.flatMap(([seq, { subject }]) => (this.#selections[0]!.selects(subject) ? [] : seq)),
+    );
+  }
+
   /** Whether it writes delete markers itself. */
   get ownsMarkers(): boolean {
     return this.periods(0).some(writesMarkers);

@@ -926,3 +926,38 @@ describe('the only value of a key is gone, and nobody knows the message of the n
     expect(removedMs(1) < Infinity).toBe(isExplained);
   });
 });
+
+it.each([
+  [false, []],
+  [true, ['lost']],
+])(
+  'a large write uses up a sequence and pushes a message out; refused: %s',
+  (isRejected, symptoms) => {
+    const all = publish(3);
+    const published = all.with(1, { ...all[1]!, seq: null, size: 5_000, isRejected });
+    const periods = [period({ max_bytes: 1_000 })];
+    expect(symptomsOf(check(published, [holding(published, [3])], { periods }))).toEqual(symptoms);
+  },
+);
+
+describe('a mirror of a bucket with markers has lost its only value', () => {
+  const published = publish(1);
+  const origin = check(published, [], {
+    periods: [period({ subject_delete_marker_ttl: 1e9, max_age: 1e9 })],
+  });
+  const given = {
+    origin,
+    periods: [period({ max_msgs_per_subject: 1 })],
+    watched: seen([0, 1, 1]),
+  };
+
+  it.each<[string, number, number[], string[]]>([
+    ['a marker that nobody read', 2, [], []],
+    ['a marker that its filter excludes', 2, [2], ['lost']],
+    ['more sequences than fit into the memory', 2 ** 32, [], []],
+  ])('before %s', (_, reached, excluded, symptoms) => {
+    expect(
+      symptomsOf(check(published, [[]], { ...given, reached, excluded: new Set(excluded) })),
+    ).toEqual(symptoms);
+  });
+});

@@ -1201,3 +1201,13 @@ it.each([
     );
   },
 );
+
+it.each([
+  [0, false],
+  [3_600e9, false],
+  [1e9, true],
+])('with a max_age of %i ns, a marker can follow a message after 2 s: %s', async (ns, may) => {
+  const { stream } = await afterFaults({ subject_delete_marker_ttl: 1e9, max_age: ns });
+  stream.ledger.add('S', 16, Date.now() - 2_000);
+  expect(stream.mayHoldMarkers).toBe(may);
+});

@@ -5,7 +5,13 @@ import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import { factsOfConfig, refusingLimits } from '../../../src/qualify/config.js';
 import { excessIn, heldSince, oversized } from '../../../src/qualify/excess.js';
-import { Ledger, sizeAsRead, type Published } from '../../../src/qualify/ledger.js';
+import {
+  ID_HEADER,
+  idHeaderOf,
+  Ledger,
+  sizeAsRead,
+  type Published,
+} from '../../../src/qualify/ledger.js';
 import type { Sighting } from '../../../src/qualify/sightings.js';
 
 const RULES = {
@@ -34,7 +40,9 @@ function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0):
   const first = { name: 'S', ...limits };
   const lifts = [...refusingLimits(first).values()];
   const last = lifts.reduce<typeof first>((config, lift) => ({ ...config, ...lift }), first);
-  const recordBytes = limits['storage'] === 'memory' ? 16 : 30;
+  // Upstream: filestore.go, fileStoreMsgSizeRaw.
+  const recordBytesOf = (message: Published): number =>
+    limits['storage'] === 'memory' ? 16 : 30 + 4 * Number(ID_HEADER in idHeaderOf(message));
   const ledger = new Ledger(0);
   let held: Published[] = [];
   const seen: Sighting[] = [];
@@ -44,7 +52,7 @@ function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0):
       key !== overlooked && Number(config[key]) > 0 ? Number(config[key]) : Infinity;
     const isOver = (all: readonly Published[]): boolean =>
       all.length > limit('max_msgs') ||
-      all.reduce((sum, { size }) => sum + size + 1 + recordBytes, 0) > limit('max_bytes');
+      all.reduce((sum, each) => sum + each.size + 1 + recordBytesOf(each), 0) > limit('max_bytes');
     const message = ledger.add(
       prng.pick('subject', ['a', 'b']),
       prng.pick('size', [16, 200]),
@@ -103,6 +111,17 @@ it.each([
 ])('a small message in a %s store takes the bytes of its record', (storage, length) => {
   const held = new Map([[1, new Ledger(0).add('a', 16, 0)]]);
   const configs = [{ storage, max_bytes: 40 }];
+  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...RULES, configs })).toHaveLength(
+    length,
+  );
+});
+
+it.each([
+  [134, 1],
+  [135, 0],
+])('a file has the length of the headers: a max_bytes of %i is exceeded by %i', (limit, length) => {
+  const held = new Map([[2, { id: 1, subject: 'a', size: 100, sentMs: 0, seq: 2 }]]);
+  const configs = [{ max_bytes: limit }];
   expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...RULES, configs })).toHaveLength(
     length,
   );
