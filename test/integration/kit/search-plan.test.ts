@@ -1591,12 +1591,44 @@ it('a point has not met its request if the headers differ', () => {
   expect(one).not.toBe(other);
 });
 
-it('a signal meets the start of a handler that an overlap makes look shorter', () => {
-  const baseline = baselineOf([
-    { subject: 'in.order', receivedMs: 0, ackedMs: 200 },
-    { subject: 'in.refund', receivedMs: 30, ackedMs: 510 },
-    { subject: 'in.refund', receivedMs: 600, ackedMs: 1_080 },
-  ]);
-  const points = pointsOf(baseline, 'sigterm').filter(({ at }) => at === undefined);
-  expect(points).toContainEqual(expect.objectContaining({ subject: 'in.refund', delay: '1ms' }));
+it.each([
+  [480, 200],
+  [80, 60],
+])(
+  'a signal meets the start of a handler of %i ms that an overlap makes look shorter',
+  (ms, otherMs) => {
+    const baseline = baselineOf([
+      { subject: 'in.order', receivedMs: 0, ackedMs: otherMs },
+      { subject: 'in.refund', receivedMs: 30, ackedMs: 30 + ms },
+      { subject: 'in.refund', receivedMs: 600, ackedMs: 600 + ms },
+    ]);
+    const points = pointsOf(baseline, 'sigterm').filter(({ at }) => at === undefined);
+    expect(points).toContainEqual(expect.objectContaining({ subject: 'in.refund', delay: '1ms' }));
+  },
+);
+
+it("another client's request of another kind leaves a request due at the start", () => {
+  const sends = ['do.17', 'do.18', 'do.19'];
+  const steps = ['do.health', ...sends].flatMap((subject, at): TimedStep[] => {
+    const step = { service: 'shop', subject, subscription: 'do.*', label: subject, isLost: false };
+    return [
+      { ...step, kind: 'request', atMs: 2 * at },
+      { ...step, kind: 'reply', atMs: 2 * at + 1, handling: { receivedMs: 2 * at, workMs: 1 } },
+    ];
+  });
+  const points = pointsOf(
+    { ...baselineOf([], { steps }), sends, sentByTest: 3 },
+    'killBeforeReply',
+  );
+  expect(points.flatMap(({ dueAtStart, subject }) => (dueAtStart === true ? subject : []))).toEqual(
+    ['do.*'],
+  );
+});
+
+it('the first message of a kind after a start is one that the service takes', () => {
+  const messages = work([20, 20], 'serial', (at) => Number(at === 5 || at === 8));
+  const baseline = baselineOf(messages.with(8, { ...messages[8]!, end: 'term' } as never));
+  expect(pointsOf(baseline, 'sigterm')).toContainEqual(
+    expect.objectContaining({ at: 'idle', hold: 6 }),
+  );
 });

@@ -65,10 +65,16 @@ export function amidBurst(
   where: Where & Pick<Point, 'hold'>,
 ): Goal[] {
   if (first === undefined) return [];
-  const indexes = indexesOf(samplesOf(exchanges)[0]!, first);
+  const own = samplesOf(exchanges)[0]!;
+  const indexes = indexesOf(own, first);
   const nth = nthOf(indexes.length);
   const at = indexes[nth - 1];
-  return at === undefined ? [] : [goalOf({ at, shape: { ...first, nth } }, where)];
+  if (at !== undefined) return [goalOf({ at, shape: { ...first, nth } }, where)];
+  // The sizes differ from message to message, so the place has to do.
+  const exchange = nthOf(own.length);
+  return exchange > own.length
+    ? []
+    : [{ points: [{ ...where, at: 'ready', exchange }], mayNotRecur: true }];
 }
 
 /**

@@ -185,7 +185,7 @@ function usesIn(baseline: Baseline): Use[] {
       const loaded = loadGoals(service, exchanges, struck.length > 0 ? known : [], baseline);
       const ofKinds = kindGoals(
         sites.map(handlerAt),
-        loaded.underLoad.length > 0,
+        loaded.underLoad[0]?.shape,
         { service, dependency },
         baseline,
       );
@@ -217,12 +217,12 @@ function loadGoals(
   { name: service, steps }: KnownService,
   exchanges: readonly Exchange[],
   known: readonly Shape[],
-  { sentByTest, sentSingly }: Baseline,
+  baseline: Baseline,
 ): Pick<Use, 'unpaced' | 'underLoad'> {
+  const { sentByTest } = baseline;
   const { dependency } = exchanges[0]!;
   const where = { service, dependency, ...(sentByTest > 1 && { hold: sentByTest }) };
-  const isBurst = sentByTest - sentSingly > 1 || hasBacklog(steps);
-  const mayPileUp = isBurst || steps.some(({ kind }) => kind === 'delivery');
+  const { isBurst, mayPileUp } = loadOf(steps, baseline);
   const amidBatch = (count: number): number => Math.max(2, placeIn(count, 0));
   return {
     unpaced: isBurst ? amidBurst(exchanges, known, amidBatch, where) : [],
@@ -233,18 +233,23 @@ function loadGoals(
 /**
  * The first message of a kind may set something up, which its handler then keeps. A later kind may
  * have connections of its own, which the outages at the test's first messages do not meet.
+ *
+ * @param loaded  of the outage under load. It comes early only if each message has that shape.
  */
 function kindGoals(
   handlers: readonly Handler[],
-  mayPileUp: boolean,
+  loaded: Shape | undefined,
   { service, dependency }: Pick<Use, 'service' | 'dependency'>,
   baseline: Baseline,
 ): Goal[] {
   const where = { service: service.name, dependency };
   const { sentByTest, sends, services, paced } = baseline;
   const numberOf = numbersOf(paced?.services ?? services, sends);
-  const needing = handlers.filter(({ first }) => first.own.length > 0);
-  return needing.flatMap(({ source, first, typical }, place) => {
+  const needing = handlers.filter(
+    ({ first, typical }) => first.own.length + typical.own.length > 0,
+  );
+  const { mayPileUp } = loadOf(service.steps, baseline);
+  return needing.flatMap(({ source, first, usual, typical }, place) => {
     const number = numberOf(first.step) ?? sentByTest;
     // A message from another service has no number in the test. The first such message counts as 1.
     const setUpAt = numberOf(first.step) ?? (place === 0 ? 1 : sentByTest);
@@ -253,22 +258,33 @@ function kindGoals(
       from > sentByTest || from < 2 ? {} : { hold: from };
     const opens = first.own.some(({ previous }) => previous === null);
     const setsUp = opens || first.own.length > typical.own.length;
+    const isMet = loaded && usual.every(({ own }) => own.some((each) => fits(each, loaded)));
     const ofKind: (Point | false)[] = [
-      isLater &&
+      (isLater || isMet !== true) &&
         mayPileUp &&
         typical.own.length > 0 && { nth: typical.nth, exchange: 1, ...holds(sentByTest) },
-      isLater && number < sentByTest && { at: 'idle', nth: first.nth, hold: number + 1 },
+      isLater &&
+        first.own.length > 0 &&
+        number < sentByTest && { at: 'idle', nth: first.nth, hold: number + 1 },
     ];
     const points = [
       setsUp && setUpAt < sentByTest && idleBefore(setUpAt, service, baseline),
       ...ofKind.map((point) => point && { ...source, ...point }),
     ];
     // Another service would have to start during the outage.
-    const fits = ({ at }: Point): boolean => at !== 'ready' || service === services.at(-1);
+    const isPossible = ({ at }: Point): boolean => at !== 'ready' || service === services.at(-1);
     return points.flatMap((point) =>
-      point && fits(point) ? { points: [{ ...where, ...point }] } : [],
+      point && isPossible(point) ? { points: [{ ...where, ...point }] } : [],
     );
   });
+}
+
+function loadOf(
+  steps: readonly TimedStep[],
+  { sentByTest, sentSingly }: Baseline,
+): { readonly isBurst: boolean; readonly mayPileUp: boolean } {
+  const isBurst = sentByTest - sentSingly > 1 || hasBacklog(steps);
+  return { isBurst, mayPileUp: isBurst || steps.some(({ kind }) => kind === 'delivery') };
 }
 
 /** Whether an instance received a message before it had finished the one before. */

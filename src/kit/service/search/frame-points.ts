@@ -7,7 +7,7 @@ import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js'
 import { furtherReplies } from './paths.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
 import { numbersOf } from './sends.js';
-import { causeRule, isAt, partsOf, sitesIn } from './sites.js';
+import { causeRule, isAt, partsOf, sitesIn, strayRule } from './sites.js';
 
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
@@ -85,9 +85,15 @@ export function alsoDueAtStart(trigger: FaultTrigger, find: PointFinder): PointF
     const firsts = goals.flatMap((goal) => {
       const point = goal.points[0]!;
       const { hasSiblings, steps } = baseline.services.find(({ name }) => name === point.service)!;
+      const isStray = strayRule(
+        point,
+        steps.filter(({ kind }) => kind === 'reply'),
+        baseline.streams,
+      );
       const isOutOfReach = (step: Step): boolean =>
         step.kind === 'reply' &&
         isAt(point, step, false) &&
+        !isStray(step) &&
         (step.subscription === HTTP || numberOf(step) === undefined);
       // `nats.request()` is content with the first reply.
       const isFurther = (): boolean => {

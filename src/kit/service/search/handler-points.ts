@@ -164,7 +164,9 @@ function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[]
   // The start of its handler may lie in the time of an earlier message.
   const mayBeginEarlier = leastMs - minOf(timesMs) > LONG_MS && isSideBySide(own[0]!, service);
   // An overlap makes a handler look shorter than it is for a message that comes alone.
-  const mayBeCutShort = leastMs - workMs > LONG_MS && !own.every(hasWaited);
+  const mayBeCutShort =
+    leastMs - workMs > Math.min(LONG_MS, QUICK_MS + leastMs / (2 * PARTS_MAX)) &&
+    !own.every(hasWaited);
   const mayOverlap =
     mayBeCutShort ||
     mayQueueInside ||

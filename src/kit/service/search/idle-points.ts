@@ -211,12 +211,17 @@ export function idleBeforeEach(
   const next = planned.flatMap(({ service: name, nth = 1, hold = nth + 1 }) =>
     name === service.name ? hold : [],
   );
+  const unusual = unusualNumbers(baseline);
+  const isSpare = (number: number): boolean => number > 1 && number < baseline.sentByTest;
   return (groups.length > 1 ? groups : [])
-    .map(({ steps }) => steps.flatMap((step) => numberOf(step) ?? []))
-    .filter((numbers) => !numbers.some((number) => next.includes(number)))
-    .flatMap(
-      (numbers) => numbers.findLast((number) => number > 1 && number < baseline.sentByTest) ?? [],
-    )
+    .flatMap(({ steps }) => {
+      const all = steps.flatMap((step) => numberOf(step) ?? []);
+      const usual = all.filter((number) => !unusual.has(number));
+      const numbers = usual.some(isSpare) ? usual : all;
+      return numbers.some((number) => next.includes(number))
+        ? []
+        : (numbers.findLast(isSpare) ?? []);
+    })
     .map((number) => idleBefore(number, service, baseline))
     .filter(({ at }) => at === 'idle');
 }
@@ -234,4 +239,13 @@ export function idleBefore(
   return nth > 0
     ? { service: name, nth, at: 'idle', hold: number }
     : { service: name, nth: instances, at: 'ready', hold: number + 1 };
+}
+
+/** The test's messages that have a duplicate, or that a service rejects or gives up. */
+export function unusualNumbers({ services, sends }: Baseline): Set<number | undefined> {
+  const isUnusual = ({ among, rejection, kind }: Step): boolean =>
+    among !== undefined || rejection !== undefined || kind === 'term';
+  return new Set(
+    services.flatMap(({ steps }) => steps.filter(isUnusual)).map(numbersOf(services, sends)),
+  );
 }

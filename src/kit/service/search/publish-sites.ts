@@ -6,7 +6,7 @@ import type { Baseline } from './baseline.js';
 import { placeIn, type Goal, type Point } from './goal.js';
 import { aimAt, furtherReplies, pathSuffix } from './paths.js';
 import { coveredKinds, mayHideAKind } from './silent-kinds.js';
-import { isAt, partsOf, siteOf, siteText, sitesIn, type Site } from './sites.js';
+import { isAt, partsOf, siteOf, siteText, sitesIn, strayRule, type Site } from './sites.js';
 
 /** For one handler. */
 const PUBLISHES_MAX = 4;
@@ -187,7 +187,7 @@ export function unwokenRelays({ services, streams }: Baseline): string[] {
 /** Whether the point's publish, and each like it after the start, is for a message that comes again if its handler fails. */
 export function isOnlyForRepeated(
   point: Point,
-  { services }: Baseline,
+  { services, streams }: Baseline,
   kind: 'publish' | 'publishAck' = 'publish',
 ): boolean {
   const { steps } = services.find(({ name }) => name === point.service)!;
@@ -195,9 +195,12 @@ export function isOnlyForRepeated(
   const comesAgain = ({ stream, subscription }: TimedStep): boolean =>
     stream !== undefined || subscription === HTTP;
   const isEarly = earlyRule(steps);
-  return steps
-    .filter((step) => step.kind === kind && isAt(point, step, false))
-    .filter((step, at) => at + 1 === point.nth || !isEarly(step))
+  const own = steps.filter((step) => step.kind === kind);
+  // A lost acknowledgement meets one publish, but a refusal may meet all that fit the point.
+  const isStray = strayRule(point, kind === 'publishAck' ? own : [], streams);
+  return own
+    .filter((step) => isAt(point, step, false))
+    .filter((step, at) => at + 1 === point.nth || !(isEarly(step) || isStray(step)))
     .every((step) => ends.get(step)?.every(comesAgain) === true);
 }
 

@@ -4,7 +4,7 @@ import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { Goal, Point, PointFinder } from './goal.js';
 import { withHold } from './holds.js';
-import { idleBeforeEach } from './idle-points.js';
+import { idleBeforeEach, unusualNumbers } from './idle-points.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn, placeOf, sitesIn, siteText, sourcesIn } from './sites.js';
@@ -64,18 +64,9 @@ function beforeUsual(point: Point, baseline: Baseline): Point[] {
   return nth === 0 ? [] : [{ service: name, at: 'idle', nth, hold }];
 }
 
-/** The first of the test's messages from this one on that has no duplicate, and that no service rejects or gives up. */
-function usualFrom(first: number, { services, sends }: Baseline): number {
-  const numberOf = numbersOf(services, sends);
-  const unusual = new Set(
-    services
-      .flatMap(({ steps }) => steps)
-      .filter(
-        ({ among, rejection, kind }) =>
-          among !== undefined || rejection !== undefined || kind === 'term',
-      )
-      .map(numberOf),
-  );
+/** The first usual message of the test from this one on. */
+function usualFrom(first: number, baseline: Baseline): number {
+  const unusual = unusualNumbers(baseline);
   let number = first;
   while (unusual.has(number)) number++;
   return number;

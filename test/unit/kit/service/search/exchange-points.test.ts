@@ -383,3 +383,20 @@ it('the only exchange of a timer gets a point', () => {
   const goals = atExchanges('request')({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
   expect(goals.map(({ shape }) => shape?.bytes)).toContain(900);
 });
+
+it('an early outage under load comes whatever the sizes of the messages are', () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const prng = createPrng(seed);
+    const needing = MESSAGES.slice(prng.below('first', 2));
+    const sent = needing.map(
+      ({ beganMs }) => [beganMs + 1, 100 * 2 ** prng.below('size', 6), 1] as const,
+    );
+    const baseline = { ...baselineOf(onConnection(sent)), sentByTest: 8, sentSingly: 0 };
+    const places = (forOutages({ baseline, options: {}, prng }) as Goal[])
+      .map(({ points }) => points[0]!)
+      .flatMap(({ hold, nth, exchange }) =>
+        hold === 8 && exchange !== undefined ? (nth ?? exchange) : [],
+      );
+    expect(Math.min(...places), `seed ${seed}`).toBeLessThanOrEqual(3);
+  }
+});
