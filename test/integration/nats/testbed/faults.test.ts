@@ -4,7 +4,6 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { attempt } from '../../../../src/base/errors.js';
 import { withNats } from '../../../../src/kit/service/any-runner.js';
 import type { ServerFaultText } from '../../../../src/kit/service/server-fault-text.js';
 import { findServer } from '../../../../src/nats/servers/binary.js';
@@ -93,9 +92,7 @@ function watch(): Seen {
     const { servers } = bed;
     const stat = `/proc/${servers.server('n1').pid!}/stat`;
     const timer = setInterval(() => {
-      // A process that has ended has no such file.
-      const state = attempt(() => readFileSync(stat, 'utf8')) ?? '';
-      if (state.includes(') T ')) seen.conditions.add('n1 is stopped');
+      if (readFileSync(stat, 'utf8').includes(') T ')) seen.conditions.add('n1 is stopped');
       if (servers.isCutOff('n1')) seen.conditions.add('n1 is cut off');
     }, 5);
     const dispose = bed[Symbol.asyncDispose].bind(bed);
