@@ -90,11 +90,18 @@ function watch(): Seen {
   vi.spyOn(Testbed, 'start').mockImplementation(async (options) => {
     const bed = await start(options);
     const { servers } = bed;
-    const stat = `/proc/${servers.server('n1').pid!}/stat`;
+    const watched = servers.server('n1');
+    const stat = `/proc/${watched.pid!}/stat`;
     const timer = setInterval(() => {
       if (readFileSync(stat, 'utf8').includes(') T ')) seen.conditions.add('n1 is stopped');
       if (servers.isCutOff('n1')) seen.conditions.add('n1 is cut off');
     }, 5);
+    // A scenario with streams stops its servers in order before it disposes of them.
+    const stop = watched.stop.bind(watched);
+    watched.stop = (...given) => {
+      clearInterval(timer);
+      return stop(...given);
+    };
     const dispose = bed[Symbol.asyncDispose].bind(bed);
     bed[Symbol.asyncDispose] = () => {
       clearInterval(timer);
