@@ -8,7 +8,7 @@ import { connect } from '@nats-io/transport-node';
 const { NATS_URL, BOOKS, MISTAKE } = process.env;
 
 const client = await connect({ servers: NATS_URL.split(','), maxReconnectAttempts: -1 });
-const js = jetstream(client, { timeout: 1_000 });
+const js = jetstream(client);
 const manager = await jetstreamManager(client);
 await manager.consumers.add('ORDERS', { durable_name: 'books', ack_policy: 'explicit' });
 const consumer = await js.consumers.get('ORDERS', 'books');
@@ -19,7 +19,7 @@ async function takeOrder(request) {
   const id = request.string();
   if (MISTAKE === 'reply first') request.respond('ok');
   // The stream stores each id once, however often this service or its client tries.
-  const options = MISTAKE === 'no id' ? {} : { msgID: id };
+  const options = { msgID: MISTAKE === 'no id' ? undefined : id, timeout: 1_000 };
   while (!(await js.publish('orders', id, options).catch(() => false))) await sleep(100);
   if (MISTAKE !== 'reply first') request.respond('ok');
 }

@@ -19,7 +19,14 @@ export class Searches implements Disposable {
     return { natsOptions: { servers: 1 }, outDir: mkdtempSync(join(this.folder, 'out-')) };
   };
 
-  readonly search = async (
+  /** A test that fails without a fault says nothing about the search, so that fails with its cause. */
+  readonly search: Searches['reportOf'] = async (test, options) => {
+    const report = await this.reportOf(test, options);
+    expect(report.trials[0]?.outcome, report.lines.join('\n')).toBe('passed');
+    return report;
+  };
+
+  readonly reportOf = async (
     test: SearchedTest,
     options: SearchOptions & RunnerOptions,
   ): Promise<SearchReport> => {

@@ -15,7 +15,7 @@ import { Searches } from '../../../support/nats/searches.js';
 import { doneBy, JOBS, jobs, startWorker } from '../../../support/nats/services.js';
 
 const searches = new Searches();
-const { folder, onOneServer, search } = searches;
+const { folder, onOneServer, reportOf, search } = searches;
 afterAll(() => searches[Symbol.dispose]());
 
 /** @param underFault  for the trials after the first */
@@ -177,7 +177,7 @@ onServers('the search', () => {
           outcomeOfReport(await search(({ nats }) => nats.stream(JOBS), {})),
         'the test never ends': async () =>
           outcomeOfReport(
-            await search(() => new Promise(() => undefined), { trialTimeout: '50ms' }),
+            await reportOf(() => new Promise(() => undefined), { trialTimeout: '50ms' }),
           ),
       },
     });
@@ -233,7 +233,7 @@ onServers('the search', () => {
       const login = { user: 'shop', password: 'sesame/"1' };
       const config = writeConfig('quoted.conf', `authorization ${JSON.stringify(login)}\n`);
       const { outDir } = onOneServer();
-      const { lines } = await search(
+      const { lines } = await reportOf(
         async ({ nats }) => {
           await nats.stream(JOBS);
           const name = encodeURIComponent(login.password);
