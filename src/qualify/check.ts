@@ -28,8 +28,7 @@ const MARKER_RACE_MS = 5_000;
 
 export const EARLIER = 'during the run, a replica';
 
-export interface Expectation
-  extends History, Clues, Pick<Disturbances, 'passedUntilMs' | 'overMs'> {
+export interface Expectation extends History, Clues, Pick<Disturbances, 'overMs'> {
   readonly published: readonly Published[];
   /** The servers whose files a fault has damaged. They may take their time to repair that. */
   readonly damaged?: ReadonlySet<string>;

@@ -28,6 +28,7 @@ export interface Span {
 interface Sent {
   readonly sentMs: number;
   readonly isRejected?: boolean;
+  readonly isAbandoned?: boolean;
   readonly wasRead?: boolean;
 }
 
@@ -146,9 +147,10 @@ export class Disturbances {
     return this.mayRepeat(sentMs, sentMs + STOPPED_WITHIN_MS);
   }
 
-  /** Whether a message was refused, so that it can have removed no other. */
-  readonly isVoid = ({ isRejected, wasRead, sentMs }: Sent): boolean =>
-    isRejected === true && wasRead !== true && !this.mayHaveActed(sentMs);
+  /** Whether a message was refused or abandoned, so that it can have removed no other. */
+  readonly isVoid = ({ isRejected, isAbandoned, wasRead, sentMs }: Sent): boolean =>
+    wasRead !== true &&
+    (isAbandoned === true || (isRejected === true && !this.mayHaveActed(sentMs)));
 
   /** Whether a fault can have lost or delayed a delivery between these times. */
   readonly isUpset = (fromMs: number, untilMs: number): boolean =>

@@ -35,6 +35,8 @@ export interface Published {
   wasRead?: boolean;
   /** It got a permanent error or a conflict, or was called a duplicate. */
   isRejected?: boolean;
+  /** It belongs to an atomic batch that was never complete. */
+  isAbandoned?: boolean;
   /** Set for the messages of workloads: at least what a store needs for their headers. */
   headerBytes?: number;
   /** Those that its workload gave it. */

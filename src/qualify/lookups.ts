@@ -19,7 +19,7 @@ const SUBJECTS_MAX = 100;
 const SEQUENCES_MAX = 20;
 
 type Admin = Pick<JetStreamAdmin, 'lastMessage' | 'messageAt'>;
-type Stream = Pick<TestedStream, 'name' | 'config' | 'ledger' | 'subjectOf' | 'identify'>;
+type Stream = Pick<TestedStream, 'name' | 'config' | 'ledger' | 'sent' | 'subjectOf' | 'identify'>;
 
 /** A read that the store refutes. */
 interface Miss {
@@ -67,7 +67,7 @@ export class Lookups {
     { held, markers = new Map() }: Pick<ReportedCopy, 'held' | 'markers'>,
     end: number,
   ): Promise<void> {
-    const { ledger, subjectOf: storedAs } = this.#stream;
+    const { subjectOf: storedAs } = this.#stream;
     const lasts = new Map<string, number>();
     for (const [seq, message] of held) {
       const subject = message && storedAs(message);
@@ -75,7 +75,7 @@ export class Lookups {
     }
     for (const [seq, subject] of markers)
       lasts.set(subject, Math.max(seq, lasts.get(subject) ?? 0));
-    const sent = countsBy(ledger.messages, storedAs);
+    const sent = countsBy(this.#stream.sent, storedAs);
     const isBusy = (subject: string): boolean => (sent.get(subject) ?? 0) > 1;
     const groups = [
       [...lasts.keys()].filter(isBusy),

@@ -1,7 +1,7 @@
-/** Compares the delete markers of the replicas, which no ledger has. */
-import { countsBy, minOf } from '../base/collections.js';
+/** Which delete markers the replicas have to hold. No ledger has them. */
+import { countsBy, getOrInsert, minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { markerLivesMs, removesMessages, writesMarkers } from './limits.js';
+import { CLOCK_SLACK_MS, markerLivesMs, removesMessages, writesMarkers } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
@@ -9,7 +9,7 @@ import { proven, type Obstacle } from './symptoms.js';
 /** A server rounds the time of a marker down to seconds, and has its own clock. */
 const LIFE_SLACK_MS = 2_000;
 
-type Stream = Pick<TestedStream, 'markers' | 'periods' | 'subjectOf'> & {
+type Stream = Pick<TestedStream, 'markers' | 'periods' | 'sent' | 'subjectOf'> & {
   readonly origins: readonly Pick<TestedStream, 'ledger' | 'periods'>[];
 };
 
@@ -49,37 +49,56 @@ export function unevenMarkers(stream: Stream, copies: readonly ReportedCopy[]): 
   });
 }
 
+/** By sequence: until when a marker has to stay. A later message or marker on its subject can remove one sooner. */
+export function markerEndsMs(stream: Stream): Map<number, number> {
+  const { markers, subjectOf } = stream;
+  if (markers.size === 0) return new Map();
+  const newest = newestMarkers(markers);
+  const sentOn = new Map<string | null, string>();
+  for (const message of stream.sent) {
+    const subject = subjectOf(message);
+    // If a copy merges subjects, each of them can send it a marker that nobody has read.
+    const isMerged = getOrInsert(sentOn, subject, () => message.subject) !== message.subject;
+    const seq = isMerged && stream.origins.length > 0 ? null : message.seq;
+    if ((seq ?? Infinity) > (newest.get(subject) ?? 0)) newest.delete(subject);
+  }
+  const expiresMs = expiryRule(stream);
+  return new Map(Array.from(newest.values(), (seq) => [seq, expiresMs(seq) - CLOCK_SLACK_MS]));
+}
+
 /** Returns whether nothing can have removed the newest marker of a subject from a replica of a copy. */
 function stayRule(stream: Stream): (seq: number, copy: ReportedCopy) => boolean {
   const { origins, markers, subjectOf } = stream;
   if (origins.length === 0 || markers.size === 0) return () => false;
-  const periods = stream.periods(0);
+  const expiresMs = expiryRule(stream);
+  const hasLimits = stream.periods(0).some(removesMessages);
+  const sent = countsBy(stream.sent, subjectOf);
+  return (seq, { after }) => {
+    // A limit removes the oldest message of the stream, or makes room for a later one of the subject.
+    const isSafe =
+      after.messages > 0 && after.first <= seq && sent.get(markers.get(seq)!.subject) === 1;
+    return Date.now() + LIFE_SLACK_MS < expiresMs(seq) && (!hasLimits || isSafe);
+  };
+}
+
+/** Returns the earliest end of a marker's own time. */
+function expiryRule(stream: Stream): (seq: number) => number {
+  const { origins, markers, subjectOf } = stream;
+  const periods = stream.periods(Infinity);
   // A server that writes markers allows times to live by itself.
-  const expires = periods.some(
-    (each) => writesMarkers(each) || each.facts.config['allow_msg_ttl'] === true,
-  );
+  if (!periods.some((each) => writesMarkers(each) || each.facts.config['allow_msg_ttl'] === true))
+    return () => Infinity;
   const inputs = origins.map((origin) => ({
-    origin,
+    periods: origin.periods(Infinity),
     subjects: new Set(origin.ledger.messages.map(subjectOf)),
   }));
-  const hasLimits = periods.some(removesMessages);
-  const sent = countsBy(
-    origins.flatMap(({ ledger }) => ledger.messages),
-    subjectOf,
-  );
-  return (seq, { after }) => {
+  return (seq) => {
     const { subject, storedMs, isFromSource = false } = markers.get(seq)!;
-    const writers = [
-      stream,
-      ...inputs.flatMap(({ origin, subjects }) => (subjects.has(subject) ? origin : [])),
-    ];
+    const writers = [{ periods }, ...inputs.filter(({ subjects }) => subjects.has(subject))];
     // A stream with sources gives it a new time.
     const livesMs = writers.flatMap((each) =>
-      markerLivesMs(each.periods(Infinity), isFromSource ? null : storedMs),
+      markerLivesMs(each.periods, isFromSource ? null : storedMs),
     );
-    const isAlive = !expires || Date.now() + LIFE_SLACK_MS < storedMs + minOf(livesMs);
-    // A limit removes the oldest message of the stream, or makes room for a later one of the subject.
-    const isSafe = after.messages > 0 && after.first <= seq && sent.get(subject) === 1;
-    return isAlive && (!hasLimits || isSafe);
+    return storedMs + minOf(livesMs);
   };
 }

@@ -155,6 +155,17 @@ export class Room {
     return this.fullFromMs < Infinity;
   }
 
+  /** A full stream refuses the marker without which it cannot remove a message. Upstream: filestore.go, handleRemovalOrSdm. */
+  get mayBeStuck(): boolean {
+    const { ownsMarkers, mayHoldMarkers, revisions, watch } = this.#stream;
+    if (!ownsMarkers || !mayHoldMarkers || !this.mayBeFull) return false;
+    const reports = [...watch.sightings.values()].flat();
+    const messages = maxOf(reports.map((each) => each.messages)) + 1;
+    const bytes = maxOf(reports.map((each) => each.bytes ?? 0)) + MARKER_BYTES + RECORD_BYTES_MAX;
+    const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
+    return revisions.configs.some((config) => mayRefuse(config, usage));
+  }
+
   /** From when on it can have lacked room for a message that was sent. Infinite: it cannot. */
   get fullFromMs(): number {
     const { ledger, origin, subjectOf, hasMarkers } = this.#stream;

@@ -15,7 +15,7 @@ import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
 import { Lookups } from './lookups.js';
 import type { Copy } from './losses.js';
-import { unevenMarkers } from './markers.js';
+import { markerEndsMs, unevenMarkers } from './markers.js';
 import {
   miscount,
   misnumbered,
@@ -176,17 +176,10 @@ export class StreamCopies {
   }
 
   #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
-    const {
-      ledger,
-      subjectOf,
-      releasedMs,
-      goneMs,
-      markers,
-      markersUntilMs,
-      watch: watched,
-    } = stream;
+    const { ledger, subjectOf, releasedMs, goneMs, markers, watch: watched } = stream;
     const { passedUntilMs, overMs, isVoid, damaged } = this.#options.disturbances;
     const periods = stream.periods(Date.now());
+    const markersUntilMs = markerEndsMs(stream);
     const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
     const published = ledger.messages;
     const reached = this.#options.monitor.furthest(stream.name).last;

@@ -101,8 +101,8 @@ export class StreamJudge {
     const seen = seenIn(reading.copies, reading.checked, this.stream);
     this.#inspected = await this.#recovery.inspectConsumers(seen?.held ?? new Map());
     if (!this.#isOpen) return;
-    // A full stream refuses the marker without which it cannot remove a message. Upstream: filestore.go, handleRemovalOrSdm.
-    const mayBeStuck = this.stream.ownsMarkers && new Room(this.stream).mayBeFull;
+    const { mayBeStuck } = new Room(this.stream);
+    if (mayBeStuck) untested.push(SKIPPABLE.removalsWithinLimits);
     const flaws = reading.flaws.filter(({ parts }) => !(mayBeStuck && parts.includes('max_age')));
     this.#earlier = findingsOf({ ...reading, flaws });
     if (reading.failures.length > 0) untested.push(SKIPPABLE.contentWithinLimits);

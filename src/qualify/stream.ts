@@ -247,24 +247,6 @@ export class TestedStream {
     );
   }
 
-  /** By sequence: the end of the time of its own markers. A later message or marker on its subject can remove one sooner. */
-  get markersUntilMs(): Map<number, number> {
-    if (this.origin !== null || this.markers.size === 0) return new Map();
-    const newest = new Map<string | null, number>();
-    const note = (subject: string | null, seq: number): void =>
-      void newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
-    for (const each of this.ledger.messages) note(this.subjectOf(each), each.seq ?? Infinity);
-    for (const [seq, { subject }] of this.markers) note(subject, seq);
-    const periods = this.periods(Infinity);
-    const lasting = [...this.markers].filter(([seq, { subject }]) => newest.get(subject) === seq);
-    return new Map(
-      lasting.map(([seq, { storedMs }]) => [
-        seq,
-        storedMs + minOf(markerLivesMs(periods, storedMs)) - CLOCK_SLACK_MS,
-      ]),
-    );
-  }
-
   /** The features by which findings are grouped: `mirror, 1 replica, max_msg_size`. */
   get traits(): string {
     const { configs, fewestReplicas } = this.revisions;
@@ -308,18 +290,19 @@ export class TestedStream {
 
   /** Whether one of its own limits can have removed a message so far. */
   get mayHaveReachedLimits(): boolean {
-    return this.mayHaveAged || mayHaveOverflowed(this.periods(0), this.#sent, this.subjectOf);
+    return this.mayHaveAged || mayHaveOverflowed(this.periods(0), this.sent, this.subjectOf);
   }
 
   get mayHaveAged(): boolean {
-    return mayHaveAged(this.periods(Date.now()), this.#sent);
+    return mayHaveAged(this.periods(Date.now()), this.sent);
   }
 
   get #hasRemovingClient(): boolean {
     return this.clients.some((client) => 'releasedMs' in client);
   }
 
-  get #sent(): Published[] {
+  /** What was published to it, or to any stream that it copies. */
+  get sent(): Published[] {
     return this.#inputs.flatMap(({ ledger }) => ledger.messages);
   }
 

@@ -4,11 +4,13 @@ import type { Disturbances } from './disturbances.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES } from './limits.js';
 import type { History, Placed } from './losses.js';
+import { windowOf } from './sightings.js';
 
 /** Beyond one for each message, since faults can repeat a marker. A wrong last sequence must not fill the memory. */
 const SPARE_MARKERS = 10_000;
 
-export interface Clues extends Pick<History, 'watched'>, Pick<Disturbances, 'isVoid'> {
+export interface Clues
+  extends Pick<History, 'watched'>, Pick<Disturbances, 'isVoid' | 'passedUntilMs'> {
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;
   /** The delete markers that were read, by sequence. */
@@ -26,8 +28,16 @@ interface Messages {
   readonly hasMarkers: boolean;
 }
 
+/** Sequences without a known message, and when the messages around them were sent. */
+interface Gap {
+  readonly last: number;
+  readonly length: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 export function unknownEntries(
-  { subjectOf, watched, markers, excluded, reached = 0, isVoid }: Clues,
+  { subjectOf, watched, markers, excluded, reached = 0, isVoid, passedUntilMs }: Clues,
   { placed, unplaced, hasMarkers }: Messages,
 ): Placed[] {
   const open = unplaced.filter((each) => !isVoid(each));
@@ -40,7 +50,14 @@ export function unknownEntries(
   const sizes = open.map((each) => bytesOf(each, subjectOf(each)));
   const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...sizes]);
   const subjects = new Set(open.flatMap((each) => subjectOf(each) ?? []));
-  return holesIn(placed, last, messagesMax + 2 * markersMax).flatMap((hole) => {
+  const openIn = counterOf(open, passedUntilMs);
+  const voidIn = counterOf(hasMarkers ? [] : unplaced.filter(isVoid), passedUntilMs);
+  const gaps = gapsIn(placed, last).map((gap) => {
+    // Sequences that only refusals explain have held nothing.
+    const used = Math.max(openIn(gap), gap.length - voidIn(gap));
+    return { ...gap, length: Math.min(gap.length, used) };
+  });
+  return holesIn(gaps, messagesMax + 2 * markersMax).flatMap((hole) => {
     const marked = markers?.get(hole.seq)?.subject;
     if (marked === undefined && excluded?.has(hole.seq) === true) return [];
     const candidates =
@@ -49,21 +66,34 @@ export function unknownEntries(
   });
 }
 
-/** The highest sequences without a known message, at most `count`, each with its earliest time. They go on up to `last`. */
-function holesIn(
-  placed: Messages['placed'],
-  last: number,
-  count: number,
-): Pick<Placed, 'seq' | 'sentMs'>[] {
+/** They go on up to `end`. */
+function gapsIn(placed: Messages['placed'], end: number): Gap[] {
+  return placed.flatMap(({ seq, message }, at) => {
+    const next = placed[at + 1];
+    const last = next === undefined ? end : next.seq - 1;
+    const untilMs = next?.message.sentMs ?? Infinity;
+    return last > seq ? { last, length: last - seq, fromMs: message.sentMs, untilMs } : [];
+  });
+}
+
+/** Returns how many of these messages, in the order of their sending, can have come in a gap. */
+function counterOf(
+  messages: readonly Published[],
+  passedUntilMs: Clues['passedUntilMs'],
+): (gap: Gap) => number {
+  const sentMs = messages.map((each) => each.sentMs);
+  const passedMs = sentMs.map(passedUntilMs);
+  return ({ fromMs, untilMs }) => {
+    const span = { first: fromMs, last: passedUntilMs(untilMs) };
+    return Math.max(0, windowOf(sentMs, span).to - windowOf(passedMs, span).from);
+  };
+}
+
+/** Their highest sequences, at most `count`, each with its earliest time. */
+function holesIn(gaps: readonly Gap[], count: number): Pick<Placed, 'seq' | 'sentMs'>[] {
   const holes = [];
-  for (let at = placed.length; at > 0; at--) {
-    const before = placed[at - 1]!;
-    for (
-      let seq = (placed[at]?.seq ?? last + 1) - 1;
-      seq > before.seq && holes.length < count;
-      seq--
-    )
-      holes.push({ seq, sentMs: before.message.sentMs });
-  }
+  for (const { last, length, fromMs } of gaps.toReversed())
+    for (let seq = last; seq > last - length && holes.length < count; seq--)
+      holes.push({ seq, sentMs: fromMs });
   return holes;
 }

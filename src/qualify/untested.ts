@@ -77,6 +77,7 @@ export const SKIPPABLE = {
   expiry: 'the expiry of the last messages',
   writes: 'writes during the faults',
   contentWithinLimits: 'the content within the limits',
+  removalsWithinLimits: 'the removals within the limits',
 } as const;
 /** Those, and the checks for which a run can have an excuse. */
 const CHECKS: readonly string[] = [

@@ -8,7 +8,7 @@ import { recordBytesIn } from './source-counts.js';
 import type { TestedStream } from './stream.js';
 
 export function weightsIn(stream: TestedStream): Weights {
-  const { config, origins, subjectOf, sizes, hasMarkers } = stream;
+  const { config, sent, subjectOf, sizes, hasMarkers } = stream;
   const record = RECORD_BYTES[isInMemory(config) ? 'memory' : 'file'];
   const least = (message: Published): number =>
     (sizes.get(message) ?? message.size) + Buffer.byteLength(subjectOf(message) ?? '') + record;
@@ -18,12 +18,11 @@ export function weightsIn(stream: TestedStream): Weights {
   // Only a reading shows the header that names a source.
   const sourced = (message: Published): number =>
     least(message) + HEADER_LENGTH_BYTES + (message.headerBytes ?? 0);
-  const all = [stream, ...origins].flatMap(({ ledger }) => ledger.messages);
   const named = hasSources(config)
-    ? maxOf([0, ...all.slice(0, 1).map((each) => unread(each) - each.size)])
+    ? maxOf([0, ...sent.slice(0, 1).map((each) => unread(each) - each.size)])
     : 0;
   const marker = hasMarkers ? MARKER_BYTES + named : 0;
-  const largest = maxOf([marker, ...all.map(unread)]);
+  const largest = maxOf([marker, ...sent.map(unread)]);
   return {
     least,
     most: hasSources(config) ? sourced : unread,

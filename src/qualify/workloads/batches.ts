@@ -91,7 +91,9 @@ class Batches implements Client {
   #sendWithGap(lost: number): void {
     const { publisher } = this.#context;
     const { messages, commit } = this.#begin(false, lost);
-    messages.push(publisher.post(publisher.nextSubject(), commit));
+    const last = publisher.post(publisher.nextSubject(), commit);
+    last.isAbandoned = true;
+    messages.push(last);
   }
 
   /**
@@ -113,6 +115,7 @@ class Batches implements Client {
     const messages = Array.from({ length }, (_, at) => at)
       .filter((at) => at !== lost)
       .map((at) => publisher.post(publisher.nextSubject(), headersOf(at)));
+    for (const message of messages) message.isAbandoned = !isComplete;
     this.#batches.push({ messages, isComplete });
     return { messages, commit: { ...headersOf(length), 'Nats-Batch-Commit': '1' } };
   }

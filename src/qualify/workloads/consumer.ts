@@ -370,7 +370,8 @@ export class TestedConsumer implements Client, Changeable {
     // Its count of waiting messages may be wrong.
     const isIdle = unacked === 0 && (waiting === 0 || this.#owedOf(held).length === 0);
     const behind = await this.#behind(info);
-    const states = behind === null && isIdle ? [await this.#forgetful(), await this.#ahead()] : [];
+    const states =
+      behind === null && isIdle ? [await this.#forgetful(stateOf(info)), await this.#ahead()] : [];
     return [behind, ...states, await this.#outdated()].filter((each) => each !== null);
   }
 
@@ -428,13 +429,13 @@ export class TestedConsumer implements Client, Changeable {
     return { symptom: 'behind', amount: absent.length, parts: ['copies'], text };
   }
 
-  async #forgetful(): Promise<Obstacle | null> {
+  async #forgetful(leader: Position): Promise<Obstacle | null> {
     const { inventory, mayLackMessages } = this.#context;
     if (!inventory.hasFollowerStates) return null;
     // A leader drops a message that is removed or used up, and does not tell its followers.
     const mayDrop = mayLackMessages() || this.#limitsDeliveries;
     return await this.#astray('acknowledgements', 'lacks confirmed acknowledgements', (state) =>
-      this.#deliveries.unknownTo(state, mayDrop),
+      this.#deliveries.unknownTo(state, mayDrop, leader),
     );
   }
 

@@ -191,9 +191,12 @@ export class Deliveries {
    * those messages again.
    *
    * @param mayDrop  unconfirmed messages and deliveries that never arrived may stay open
+   * @param leader  a replica's own count of deliveries must not excuse it
    */
-  unknownTo({ lastSeq, lastDeliverySeq, unacknowledged }: ReplicaState, mayDrop: boolean): number {
-    const lost = Math.max(0, lastDeliverySeq - this.total - this.markers);
+  unknownTo(replica: ReplicaState, mayDrop: boolean, leader = replica): number {
+    const { lastSeq, unacknowledged } = replica;
+    const made = Math.min(replica.lastDeliverySeq, leader.lastDeliverySeq);
+    const lost = Math.max(0, made - this.total - this.markers);
     const open = this.messages - this.confirmed + lost;
     const later = [...this.#fates.values()].filter(
       ({ confirmations, seqs }) => confirmations.length > 0 && minOf(seqs) > lastSeq,

@@ -961,3 +961,15 @@ describe('a mirror of a bucket with markers has lost its only value', () => {
     ).toEqual(symptoms);
   });
 });
+
+it.each<[string, Partial<Published>, string[]]>([
+  ['an unanswered write of that time', { sentMs: 8 * SECOND }, []],
+  ['an unanswered write long before', { sentMs: 0 }, ['lost']],
+  ['an abandoned batch', { sentMs: 8 * SECOND, isAbandoned: true }, ['lost']],
+])('a refused write pushes a message out, beside %s', (_, fate, symptoms) => {
+  const all = publish(10);
+  const refused = { ...all[8]!, seq: null, isRejected: true };
+  const published = [{ ...all[0]!, seq: null, ...fate }, ...all.with(8, refused)];
+  const periods = [period({ max_msgs: 3 })];
+  expect(symptomsOf(check(published, [holding(all, [8, 10])], { periods }))).toEqual(symptoms);
+});

@@ -10,6 +10,7 @@ import { changedKeys } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { beyondLedger } from '../../../src/qualify/last-look.js';
 import { MARKER_HEADER, type Published } from '../../../src/qualify/ledger.js';
+import { markerEndsMs } from '../../../src/qualify/markers.js';
 import { Leftovers, type ReadCopy } from '../../../src/qualify/leftovers.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
@@ -276,9 +277,10 @@ it.each<[Json, string[]]>([
 ])(
   'a follower of the consumer %j awaits an ack for a lost delivery',
   async (consumer, symptoms) => {
-    const { stream } = await afterFaults({}, {}, { consumer });
+    const { stream, admin } = await afterFaults({}, {}, { consumer });
     vi.spyOn(stream.publisher, 'mark').mockResolvedValue(true);
     const info = { config: stream.consumers[0]!.sent, delivered: { consumer_seq: 1 } };
+    admin.consumerInfo = () => Promise.resolve(info);
     const infos = new Map([['n1', { ...info, num_ack_pending: 1 }]]);
     using _infos = vi.spyOn(SHARED.inventory, 'infosOf').mockResolvedValue(infos);
     const found = await stream.consumers[0]!.audit(NOTHING);
@@ -1039,7 +1041,17 @@ describe('a delete marker that was stored at 10 s', () => {
   ])('with a life of %i ns has to stay until %i ms', async (life, untilMs) => {
     const { stream } = await afterFaults({ subject_delete_marker_ttl: life });
     mark(stream, 2, 'S');
-    expect([...stream.markersUntilMs]).toEqual([[2, untilMs]]);
+    expect([...markerEndsMs(stream)]).toEqual([[2, untilMs]]);
+  });
+
+  it.each([
+    [{}, Infinity],
+    [{ allow_msg_ttl: true }, 11_750],
+  ])('in a mirror with %j has to stay until %d ms', async (config, untilMs) => {
+    const { stream: origin } = await afterFaults({ subject_delete_marker_ttl: 2e9 });
+    const { stream } = await afterFaults({ mirror: { name: 'S' }, ...config }, {}, { origin });
+    mark(stream, 2, 'S');
+    expect([...markerEndsMs(stream)]).toEqual([[2, untilMs]]);
   });
 
   it.each<[string, (stream: TestedStream) => unknown, number[]]>([
@@ -1052,7 +1064,7 @@ describe('a delete marker that was stored at 10 s', () => {
     const { stream } = await afterFaults({ subject_delete_marker_ttl: 2e9 });
     mark(stream, 2, 'S');
     add(stream);
-    expect([...stream.markersUntilMs.keys()]).toEqual(staying);
+    expect([...markerEndsMs(stream).keys()]).toEqual(staying);
   });
 });
 
@@ -1210,4 +1222,16 @@ it.each([
   const { stream } = await afterFaults({ subject_delete_marker_ttl: 1e9, max_age: ns });
   stream.ledger.add('S', 16, Date.now() - 2_000);
   expect(stream.mayHoldMarkers).toBe(may);
+});
+
+it.each([
+  ['is full', 1e9, 5, true],
+  ['always had room', 1e9, 4, false],
+  ['lets nothing expire', 0, 5, false],
+])('a stream that %s can have refused a marker: %i, %i, %s', async (_, ageNs, messages, may) => {
+  const limits = { discard: 'new', max_msgs: 5, max_age: ageNs };
+  const { stream } = await afterFaults({ subject_delete_marker_ttl: 1e9, ...limits });
+  for (let count = 0; count < 10; count++) stream.ledger.add('S', 16, Date.now() - 2_000);
+  stream.watch.sightings.set('n1', [{ atMs: 0, first: 1, last: messages, messages }]);
+  expect(new Room(stream).mayBeStuck).toBe(may);
 });

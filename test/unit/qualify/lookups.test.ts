@@ -10,6 +10,7 @@ const stream = {
   name: 'S',
   config: { name: 'S' },
   ledger,
+  sent: messages,
   subjectOf: ({ subject }: Published) => subject,
   identify: ({ payload }: Found) => ledger.identify(payload),
 };
@@ -109,7 +110,7 @@ it('a busy subject is asked for among many that have one message', async () => {
   const held = new Map(subjects.map((subject, at) => [at + 1, own.add(subject, 16, 0)]));
   const lastMessage = vi.fn((_: string, _subject: string) => Promise.resolve(null));
   const admin = { lastMessage, messageAt: () => Promise.resolve(null) };
-  await new Lookups(admin, { ...stream, ledger: own }).ask({ held }, 1_000);
+  await new Lookups(admin, { ...stream, sent: [...own.messages] }).ask({ held }, 1_000);
   expect(lastMessage).toHaveBeenCalledWith('S', 'a');
 });
 
@@ -126,4 +127,12 @@ it.each([
   await lookups.ask({ held: heldOf([2]) }, 2);
   expect(lookups.obstacles(() => 0).map(({ symptom }) => symptom)).toEqual(symptoms);
   expect(lookups.obstacles(() => 0, false)).toEqual([]);
+});
+
+it('the emptied subjects of each source are asked for', async () => {
+  const lastMessage = vi.fn().mockResolvedValue(null);
+  const sent = [...messages, new Ledger(1).add('b', 16, 0)];
+  const admin = { lastMessage, messageAt: () => Promise.resolve(null) };
+  await new Lookups(admin, { ...stream, sent }).ask({ held: heldOf([]) }, 2);
+  expect(lastMessage).toHaveBeenCalledWith('S', 'b');
 });

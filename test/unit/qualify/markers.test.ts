@@ -41,6 +41,7 @@ it.each<[string, Record<number, string>, number, Json, string[]]>([
   const stream = {
     markers: new Map([...whole.markers].map(([seq, subject]) => [seq, { subject, storedMs }])),
     periods: periodsOf(config),
+    sent: [...ledger.messages],
     subjectOf: ({ subject }: Published) => subject,
     origins: [
       { ledger, periods: periodsOf({ subject_delete_marker_ttl: 3_600e9 }) },

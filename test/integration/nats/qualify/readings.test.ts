@@ -282,7 +282,7 @@ onServers('the readings of a stream', () => {
     const update = vi.spyOn(TestedStream.prototype, 'update');
     cleanUp.mockImplementation(({ copies }) => {
       const [message] = copies[0]!.held.values();
-      const name = message!.subject;
+      const name = message?.subject ?? 'STUCK';
       if (!update.mock.contexts.some((each) => (each as TestedStream).name === name))
         early.add(name);
       return Promise.resolve([]);
@@ -291,10 +291,11 @@ onServers('the readings of a stream', () => {
     const streams = [
       { name: 'FULL', max_msgs: 5 },
       { name: 'ROOMY', max_msgs: 1e6, ...markers },
-      { name: 'STUCK', max_msgs: 5, ...markers },
+      { name: 'TIMELESS', max_msgs: 5, ...markers },
+      { name: 'STUCK', max_msgs: 5, max_age: 1e9, ...markers },
     ].map((config) => ({ config: { ...config, discard: 'new' } }));
     await runHarmed({ servers: 1, streams });
-    expect([...early].sort()).toEqual(['FULL', 'ROOMY']);
+    expect([...early].sort()).toEqual(['FULL', 'ROOMY', 'TIMELESS']);
   });
 
   it.each([

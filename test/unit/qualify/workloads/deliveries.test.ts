@@ -227,3 +227,9 @@ it('the delivery of a marker is no lost one', () => {
   const state = { lastSeq: 2, lastDeliverySeq: 2, unacknowledged: 1 };
   expect(Object.assign(confirmed(), { markers: 1 }).unknownTo(state, true)).toBe(1);
 });
+
+it('deliveries that only a follower counts excuse nothing', () => {
+  const leader = { lastSeq: 1, lastDeliverySeq: 1, unacknowledged: 0 };
+  const follower = { lastSeq: 1, lastDeliverySeq: 2, unacknowledged: 1 };
+  expect(confirmed().unknownTo(follower, true, leader)).toBe(1);
+});
