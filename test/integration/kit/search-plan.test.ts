@@ -995,6 +995,11 @@ describe('a second consumer gets the sixth message and the tenth', () => {
     expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 6 });
   });
 
+  it('it steps down during its own work', () => {
+    const own = pointsOf(baseline, 'consumerStepDown').filter(({ consumer }) => consumer);
+    expect(own).toMatchObject([{ consumer: 'books' }, { stream: 'IN', consumer: 'refunds' }]);
+  });
+
   it('it steps down after its first one, which may have created it', () => {
     const point = pointsOf(baseline, 'consumerStepDown').at(-1);
     expect(point).toMatchObject({ stream: 'IN', at: 'idle', hold: 7 });
@@ -1631,4 +1636,10 @@ it('the first message of a kind after a start is one that the service takes', ()
   expect(pointsOf(baseline, 'sigterm')).toContainEqual(
     expect.objectContaining({ at: 'idle', hold: 6 }),
   );
+});
+
+it('behind TLS, SIGTERM meets a service before its first message and before the last', () => {
+  const known = baselineOf(work([20, 20], 'serial'), { steps: [], sentBefore: 2 });
+  const points = pointsOf({ ...known, isOpaque: true }, 'sigterm').filter(({ quiet }) => quiet);
+  expect(points).toMatchObject([{ at: 'ready' }, { at: 'test', nth: 8, hold: 10 }]);
 });

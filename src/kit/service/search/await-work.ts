@@ -1,18 +1,22 @@
 /** Requires work of a service, as far as the test has any for it. */
 import { numberOf, objectOf } from '../../../base/json.js';
 import { plain } from '../../../base/one-line.js';
-import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
+import { filtersOf, listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import { seenInError, type Look } from '../../../testbed/until.js';
+import { matches } from '../../../verify/selection.js';
 import type { Traffic } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
+import type { Destination } from '../test-parts.js';
 import { withoutReplaced } from './consumers.js';
 import type { Injection } from './injection.js';
 
 /** A message that has given no work after this time was not for these services. */
 const NO_WORK_MS = 1_000;
+const NO_WORK = { seen: 'no work waits' };
 const LOOK_EVERY_MS = 100;
 
-interface Demand {
+/** @internal */
+export interface Demand {
   /** As in `waited 2m for shop to work while n1 is away`. */
   readonly what: string;
   readonly services: readonly Service[];
@@ -32,7 +36,7 @@ export function awaitWork(
   { what, services, isMet, onDelay }: Demand,
   on: Injection,
 ): Promise<boolean> {
-  on.gate.letOneThrough();
+  let sent = on.gate.letOneThrough();
   let busyMs = Date.now();
   let dueMs: number | null = null;
   const look = async (): Promise<Look<boolean>> => {
@@ -42,9 +46,16 @@ export function awaitWork(
     dueMs = waiting?.isUndelivered === true ? (dueMs ?? Date.now()) : null;
     if (dueMs !== null) onDelay?.(askedMs - dueMs);
     if (waiting !== null) busyMs = Date.now();
-    if (Date.now() - busyMs < NO_WORK_MS) return waiting ?? { seen: 'no work waits' };
-    busyMs = Date.now();
-    return on.gate.letOneThrough() === null ? { value: isMet() } : { seen: 'no work waits' };
+    const isOver = Date.now() - busyMs >= NO_WORK_MS;
+    // A wait for each message that their filters exclude would outlast the pause that is to be timed.
+    const isForOthers =
+      onDelay !== undefined &&
+      waiting === null &&
+      isExcluded(sent?.destination ?? null, services, on);
+    if (!isOver && !isForOthers) return waiting ?? NO_WORK;
+    sent = on.gate.letOneThrough();
+    if (sent !== null) busyMs = Date.now();
+    return sent === null && isOver ? { value: isMet() } : NO_WORK;
   };
   return on.parts.patience.until(what, { within: on.parts.defaultWithin() }, look, {
     everyMs: LOOK_EVERY_MS,
@@ -73,6 +84,23 @@ export async function lookForWork(
     };
   }
   return sending() > gate.waiting ? { seen: 'the test is sending' } : null;
+}
+
+/** Whether they read its stream, but not its subject. */
+function isExcluded(
+  to: Destination | null,
+  services: readonly Service[],
+  { parts }: Injection,
+): boolean {
+  if (to === null) return false;
+  const filters = parts.traffic.createdConsumers
+    .filter(
+      ({ stream, name }) =>
+        stream === to.stream &&
+        services.some(({ proxies }) => proxies.observer.reads(stream, name)),
+    )
+    .flatMap(({ info }) => filtersOf(info));
+  return filters.length > 0 && !filters.some((filter) => matches(filter, to.subject));
 }
 
 function presentOf(

@@ -109,6 +109,8 @@ export async function observeBaseline(
       }),
     };
   });
+  const sentBeforeAny = (all: typeof instances): number =>
+    minOf(all.map(({ name }) => traffic.sentAtReady.get(name) ?? traffic.sentByTest));
   const services = [...new Set(instances.map(({ group }) => group))].map((name) => {
     const own = instances.filter(({ group }) => group === name);
     const names = own.map((instance) => instance.name);
@@ -120,6 +122,7 @@ export async function observeBaseline(
     const steps = traffic.steps
       .filter(({ service }) => names.includes(service))
       .map((step) => ({ ...step, ...defined({ sentAs: traffic.sentAs.get(step.label) }) }));
+    const sentBefore = sentBeforeAny(own);
     return {
       name,
       steps: withDuplicates(withOccurrences(steps), streams),
@@ -131,13 +134,15 @@ export async function observeBaseline(
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
-      isLate: traffic.steps.some(({ service, atMs }) => !names.includes(service) && atMs < readyMs),
+      isLate:
+        (traffic.isOpaque && sentBefore > sentBeforeAny(instances)) ||
+        traffic.steps.some(({ service, atMs }) => !names.includes(service) && atMs < readyMs),
       hasSuccessor: steps.some(
         ({ service, handling, atMs }) =>
           handling !== undefined &&
           names.some((each) => each !== service && atMs < (traffic.readyMs.get(each) ?? 0)),
       ),
-      sentBefore: minOf(names.map((each) => traffic.sentAtReady.get(each) ?? traffic.sentByTest)),
+      sentBefore,
       expiriesMs: new Map(
         [...consumers, ...created]
           .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))

@@ -11,6 +11,10 @@ import { causeRule, groupBy, siteOf, siteText, sitesIn, type Site } from './site
 export const ANYTHING_ELSE =
   "what no search can see (lockstep's docs/search.md#what-the-search-cannot-see)";
 
+/** Most points come from the frames of the first trial. */
+export const BEHIND_TLS =
+  'work after a fault, and any fault that is aimed at a frame, a handler, a kind of message, a consumer or an idle reader of NATS (TLS hides them: search without it too)';
+
 /** The gateway passes a response whole, though a service may send it in parts. */
 export function streamedResponses({ services }: Baseline): string[] {
   return services

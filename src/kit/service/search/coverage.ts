@@ -8,6 +8,7 @@ import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js'
 import {
   advisoryHandlers,
   ANYTHING_ELSE,
+  BEHIND_TLS,
   idleInstances,
   kindsMissingIn,
   mergedSites,
@@ -137,6 +138,7 @@ export class Coverage {
     const { isCut, isOpaque, streams } = this.#baseline;
     const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
+      ...(isOpaque ? [BEHIND_TLS] : []),
       ...this.#failingHandlers(),
       ...streamedResponses(this.#baseline),
       ...repliesInParts(this.#baseline),
@@ -171,7 +173,6 @@ export class Coverage {
       ...this.#substitutes(),
       ...this.#missedPaths(),
       ...(early ? ['the full ack wait'] : []),
-      ...(isOpaque ? ['faults at frames and work after a fault, which TLS hides'] : []),
       ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),
       ANYTHING_ELSE,
     ];

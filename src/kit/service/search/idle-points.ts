@@ -90,9 +90,21 @@ export function alsoAfterQuiet(find: PointFinder): PointFinder {
       );
     return [
       ...goals,
-      ...[...latest, ...unused].map((point) => ({ points: [{ ...point, quiet: `${quietMs}ms` }] })),
+      ...[...latest, ...unused, ...atRestBehindTls(setting.baseline)].map((point) => ({
+        points: [{ ...point, quiet: `${quietMs}ms` }],
+      })),
     ];
   };
+}
+
+/** Without frames, only the test's messages and the servers' counts show that a service is idle. */
+function atRestBehindTls({ isOpaque, services, sentByTest }: Baseline): Point[] {
+  const clients = isOpaque ? services.filter(({ isUnconnected }) => !isUnconnected) : [];
+  return clients.flatMap(({ name: service, instances, sentBefore = 0 }): Point[] => {
+    const unused = { service, at: 'ready', nth: instances } as const;
+    const nth = sentByTest - sentBefore;
+    return nth > 1 ? [unused, { service, at: 'test', nth, hold: sentByTest }] : [unused];
+  });
 }
 
 /** A service may take a message before it has loaded what its kind needs, so each kind is the first after a start. Another instance would get it first. */

@@ -87,7 +87,7 @@ export async function untilFetched(
  */
 export function untilDrained(
   services: readonly Service[],
-  { client, signal }: Parts,
+  { client, traffic, signal }: Parts,
 ): Promise<boolean> {
   const observers = services.map(({ proxies }) => proxies.observer);
   return poll(FOR_THE_BACKLOG, async () => {
@@ -95,7 +95,7 @@ export function untilDrained(
     const consumers = await client.ask(listConsumers).catch(() => null);
     const hasWork = consumers?.some(
       ({ stream, name, info }) =>
-        observers.some((observer) => observer.reads(stream, name)) &&
+        (traffic.isOpaque || observers.some((observer) => observer.reads(stream, name))) &&
         numberOf(info['num_pending']) + numberOf(info['num_ack_pending']) > 0,
     );
     return hasWork === false && observers.every(({ process }) => !process.inHand.isBusy);

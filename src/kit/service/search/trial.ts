@@ -163,8 +163,9 @@ function proofOf(
   const { unfinishedSources, workedMs } = recovery;
   if (proof.miss !== null) return proof;
   // With a point on one source, other trials show the others. Nothing may ever change in a watch.
-  const source =
-    FAULTS[point.fault].hits === 'network' ? (point.stream ?? point.subject) : undefined;
+  const { hits } = FAULTS[point.fault];
+  const isOnSource = hits === 'network' || (hits === 'leader' && point.consumer !== undefined);
+  const source = isOnSource ? (point.stream ?? point.subject) : undefined;
   const isOfOthers = source !== undefined && point.consumer !== undefined && !isSourceIdle;
   const idle = (isOfOthers ? [] : idleSources).filter(
     (name) =>
@@ -180,7 +181,7 @@ function proofOf(
       unseen.push(`an exchange with ${point.dependency!} whose size differs in each trial`);
     if (
       isRepeatedEarly(parts.traffic.steps) &&
-      ['publish', 'exchange', 'dependency'].includes(FAULTS[point.fault].hits)
+      ['publish', 'exchange', 'dependency'].includes(hits)
     )
       unseen.push('a reply that comes after the test has repeated its request');
     const inputs = isOutage(point.fault)
@@ -192,7 +193,7 @@ function proofOf(
     const struck =
       step !== null && (step.consumer ?? step.door) !== undefined ? [step] : circumstances.inHand;
     const before = parts.traffic.steps.filter(({ atMs }) => atMs <= circumstances.beganMs);
-    const met = FAULTS[point.fault].hits === 'server' ? sourcesMet(point, expected, before) : null;
+    const met = hits === 'server' ? sourcesMet(point, expected, before) : null;
     const tested = [...(proof.tested ?? []), ...(met?.tested ?? [])];
     const notTested = [
       ...proof.notTested,

@@ -5,7 +5,7 @@ import { inputsIn, type Step } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
-import { absent, placeIn, type Absence, type Point, type PointFinder } from './goal.js';
+import { absent, placeIn, type Absence, type Goal, type Point, type PointFinder } from './goal.js';
 import { deliveryKey } from './paths.js';
 import { siteText, sitesIn, sourcesIn, type KnownStream, type Source } from './sites.js';
 
@@ -150,8 +150,27 @@ export const onConsumers: PointFinder = (setting) => {
         .flatMap((service) => idlePoint(service, baseline))
         .map((point) => ({ points: [{ stream, ...point }] })),
     );
-  return [...atWork, ...idle];
+  return [...atWork, ...duringEachConsumer(baseline), ...idle];
 };
+
+/** The first few messages of all services need not include one of each consumer. */
+function duringEachConsumer(baseline: Baseline): Goal[] {
+  const { streams } = baseline;
+  const sources = clientsIn(baseline).flatMap(({ name: service, steps }) => {
+    const inputs = inputsIn(steps);
+    return sourcesIn(inputs, streams).map((source) => ({ ...source, service, inputs }));
+  });
+  if (sources.length < 2) return [];
+  const replicated = streams.flatMap((each) => (each.hasReplicatedConsumer ? each.name : []));
+  return sources
+    .filter(({ source }) => replicated.includes(source.stream ?? ''))
+    .map(({ source, steps, service, inputs }) => {
+      // The stream of a step-down is its target, and does not narrow its trigger.
+      const counted = inputs.filter(({ consumer }) => consumer === (source.consumer ?? consumer));
+      const nth = counted.indexOf(steps[placeIn(steps.length, 0) - 1]!) + 1;
+      return { points: [{ service, ...source, nth }] };
+    });
+}
 
 /** The services that an outage of NATS can meet. */
 function clientsIn({ services }: Baseline): KnownService[] {

@@ -137,6 +137,7 @@ onServers('the search', () => {
           const natsOptions = { servers: 1, config, login: { tlsCa: cert } };
           const report = await search(test, { natsOptions, only: ['killBeforeAck', 'sigterm'] });
           expect(report.omitted).toMatchObject([{ fault: 'killBeforeAck', cause: 'hidden' }]);
+          expect(report.notTested[0]).toContain('search without it too');
           return outcomeOfReport(report);
         },
       },

@@ -8,7 +8,7 @@ import { listConsumers } from '../../../../testbed/client.js';
 import { MET, seenInError } from '../../../../testbed/until.js';
 import { INPUTS, type Step } from '../../proxy/traffic.js';
 import type { Service } from '../../service.js';
-import { awaitWork, lookForWork } from '../await-work.js';
+import { awaitWork, lookForWork, type Demand } from '../await-work.js';
 import {
   asHarness,
   missed,
@@ -51,7 +51,7 @@ interface RollingRestart extends Observed {
  * @internal
  */
 export async function restartInTurn(on: Injection): Promise<RollingRestart> {
-  const { services, servers, parts, recovery } = on;
+  const { services, servers, parts } = on;
   const [left, moved, worked, partly, single] = [
     new Set<string>(),
     new Set<string>(),
@@ -87,16 +87,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
       moved.add(service.group);
       moves.push(service);
       if (away.length > 0 || parts.traffic.isOpaque || worked.has(service.group)) continue;
-      const team = [service, ...siblingsOf(service, services)];
-      const isMet = (): boolean =>
-        recovery.hasWorked(
-          team.map(({ name }) => name),
-          sinceMs,
-        );
-      const what = `${service.name} to work while ${server} is away`;
-      const onDelay = (ms: number): void =>
-        requireRecovery(ms, `new messages waited for ${service.name} while ${server} was away`, on);
-      if (await awaitWork({ what, services: team, isMet, onDelay }, on)) worked.add(service.group);
+      if (await worksWithout(server, service, sinceMs, on)) worked.add(service.group);
     }
     await asHarness(servers.start(server).then(() => servers.untilHealthy()));
   }
@@ -112,6 +103,30 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     single,
     metNotice,
   };
+}
+
+/** False: the test had no work for it. Errors: checkFailed, timeout. */
+async function worksWithout(
+  server: string,
+  service: Service,
+  sinceMs: number,
+  on: Injection,
+): Promise<boolean> {
+  const services = [service, ...siblingsOf(service, on.services)];
+  const names = services.map(({ name }) => name);
+  const what = `${service.name} to work while ${server} is away`;
+  const workSince = (ms: number): Demand => ({
+    what,
+    services,
+    isMet: () => on.recovery.hasWorked(names, ms),
+  });
+  if (on.options.recoverWithin === undefined) return awaitWork(workSince(sinceMs), on);
+  const onDelay = (ms: number): void =>
+    requireRecovery(ms, `new messages waited for ${service.name} while ${server} was away`, on);
+  if (!(await awaitWork({ ...workSince(sinceMs), onDelay }, on))) return false;
+  // A pull request from before its pause can have brought that message.
+  await awaitWork({ ...workSince(Date.now()), onDelay }, on);
+  return true;
 }
 
 /** A server with clients comes next, so that they have to move a second time. */
