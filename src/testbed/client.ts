@@ -1,6 +1,6 @@
 /** lockstep's own connection to a test bed. It leaves a server that is down, frozen or partitioned. */
 import { LockstepError } from '../base/errors.js';
-import { objectOf, textOf, type Json } from '../base/json.js';
+import { numberOf, objectOf, textOf, type Json } from '../base/json.js';
 import type { Settings } from '../nats/connect/settings.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { withRetries } from '../nats/jetstream/retry.js';
@@ -90,4 +90,8 @@ export async function listConsumers(admin: JetStreamAdmin): Promise<ListedConsum
     }
   }
   return consumers;
+}
+
+export function hasReader({ info }: ListedConsumer): boolean {
+  return info['push_bound'] === true || numberOf(info['num_waiting']) > 0;
 }

@@ -5,7 +5,7 @@ import { numberOf, objectOf } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, checkTexts } from '../../io/usage-errors.js';
-import { isDurable, listConsumers, type ListedConsumer } from '../../testbed/client.js';
+import { hasReader, isDurable, listConsumers, type ListedConsumer } from '../../testbed/client.js';
 import { MET, seenInError, type Look } from '../../testbed/until.js';
 import { lookAtAbandoned } from './abandoned.js';
 import type { Consumer, DrainOptions } from './consumer.js';
@@ -178,8 +178,4 @@ function isBetweenPulls(
   const fromMs = Date.now() - Math.min(ackWaitMs, msMax);
   const record = traffic.stream(stream).consumer(name);
   return numberOf(info['num_ack_pending']) > 0 && record.isInHandSince(fromMs);
-}
-
-function hasReader({ info }: ListedConsumer): boolean {
-  return info['push_bound'] === true || numberOf(info['num_waiting']) > 0;
 }

@@ -1,7 +1,7 @@
 /** Crashes a server on which a service relies, and starts it again. */
 import { plain } from '../../../../base/one-line.js';
 import { passes, poll } from '../../../../io/waits.js';
-import { listConsumers } from '../../../../testbed/client.js';
+import { hasReader, listConsumers } from '../../../../testbed/client.js';
 import {
   asHarness,
   missed,
@@ -79,16 +79,18 @@ async function crashAndStart(on: Injection): Promise<Restart> {
   return { endedMs: Date.now(), server, led, wasConnected, hasOthers };
 }
 
-/** That of the service's consumer. For another server than its own, a stream will do. */
+/** That of the service's consumer, or with TLS of any. For another server than its own, a stream will do. */
 async function leadOf({ service, step, point, parts, stream }: Injection): Promise<Lead | null> {
   const { observer } = service.proxies;
+  const { isOpaque } = parts.traffic;
   // An inbox that ends by itself, or is closed between two pulls, does not show its consumer.
   const pulled = async (): Promise<typeof observer.consuming> =>
     (await parts.client.requestWithRetries(listConsumers))
-      .filter((each) => observer.hasPulled(each.stream, each.name))
+      .filter((each) => (isOpaque ? hasReader(each) : observer.hasPulled(each.stream, each.name)))
       .map((each) => ({ stream: each.stream, consumer: each.name }));
   const { consuming, consumerCount } = observer;
-  const all = consuming.length === 0 && consumerCount > 0 ? await pulled() : consuming;
+  const all =
+    isOpaque || (consuming.length === 0 && consumerCount > 0) ? await pulled() : consuming;
   const read =
     all.find((each) => each.stream === step?.stream && each.consumer === step.consumer) ?? all[0];
   if (read !== undefined)
