@@ -11,7 +11,6 @@ import { lookAtAbandoned } from './abandoned.js';
 import type { Consumer, DrainOptions } from './consumer.js';
 import { feedsCopy, lookAtCopies } from './copies.js';
 import { Heartbeats } from './heartbeats.js';
-import { quietStreams } from './hidden-publishes.js';
 import type { Traffic } from './proxy/traffic.js';
 import { Quiet, QUIET_MS } from './quiet.js';
 import { DEFAULT_ACK_WAIT_MS } from './records.js';
@@ -48,7 +47,7 @@ export interface Settling {
 const LOOK_EVERY_MS = 50;
 /** Of the time of the wait, a quarter at most goes to services that are held up. */
 const HELD_UP = { msMax: 5_000, share: 1 / 4 };
-/** And as much to the publishes that TLS hides. */
+/** And as much to what they send through TLS, which may be only a heartbeat. */
 const HIDDEN = { msMax: 10_000, share: 1 / 4 };
 const PATTERN = /^([^\s.>]+\.)*([^\s.>]+|>)$/;
 
@@ -72,7 +71,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     gapMsMax: 2 * LOOK_EVERY_MS,
   });
   const beats = new Heartbeats(traffic, heartbeats);
-  const lookAtStreams = quietStreams(quietMs, Math.min(HIDDEN.msMax, HIDDEN.share * withinMs));
+  let hiddenUntilMs: number | null = null;
   let busyMs = Date.now();
   let laggedMs = 0;
   const look = async (): Promise<Look<void>> => {
@@ -93,12 +92,11 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     }
     // A copy that has just found its origin again does not know its lag yet.
     if (Date.now() - laggedMs < quietMs) return { seen: 'a stream has only just caught up' };
-    const drained = await lookAtConsumers(test, options, inHandMsMax).catch(seenInError);
-    const found =
-      traffic.isOpaque && !('seen' in drained)
-        ? await client.ask(lookAtStreams).catch(seenInError)
-        : drained;
-    return beats.lastWork() === activity && test.busyWith() === null ? found : active;
+    const found = await lookAtConsumers(test, options, inHandMsMax).catch(seenInError);
+    if (beats.lastWork() !== activity || test.busyWith() !== null) return active;
+    if ('seen' in found || Date.now() - traffic.opaqueSentMs >= quietMs) return found;
+    hiddenUntilMs ??= Date.now() + Math.min(HIDDEN.msMax, HIDDEN.share * withinMs);
+    return Date.now() < hiddenUntilMs ? { seen: 'a service is sending through TLS' } : found;
   };
   const pausedMs = pausedMsOf(options);
   await patience.until('everything to settle', { within }, look, {

@@ -200,6 +200,10 @@ export class ClientObserver implements ConnectionObserver {
     this.#traffic.isOpaque = true;
   }
 
+  onOpaqueSent(): void {
+    this.#traffic.opaqueSentMs = Date.now();
+  }
+
   onMessage(frame: MessageFrame, connection: Connection): boolean {
     if (frame.sid === null) return this.#onSent(frame, connection);
     const { subject, reply, headers } = frame;

@@ -15,6 +15,8 @@ export interface ConnectionObserver {
   onLoginRefused(): void;
   /** The connection cannot be read, because it uses TLS. */
   onOpaque(): void;
+  /** The client has sent something on such a connection. */
+  onOpaqueSent(): void;
   onClose(connection: Connection): void;
 }
 
@@ -116,6 +118,7 @@ export class Connection implements Tap {
 
   #forward(frames: readonly Frame[], to: Transform): void {
     const passing = frames.flatMap((frame) => this.#inspect(frame) ?? []);
+    if (to === this.there && frames.at(-1)?.kind === 'opaque') this.#observer.onOpaqueSent();
     if (passing.length > 0) to.push(Buffer.concat(passing));
   }
 

@@ -112,6 +112,8 @@ export class Traffic {
   readonly logs = new Map<string, { sample(): void }>();
   /** Whether some connection could not be read, so that the records are incomplete. */
   isOpaque = false;
+  /** When a client last sent something on such a connection. */
+  opaqueSentMs = 0;
   /** The subjects on which a service has published a message with an id. */
   readonly subjectsWithIds = new Map<string, true>();
   /** The streams that have confirmed such a message. A server may have mapped its subject. */

@@ -9,6 +9,8 @@ import {
   type SearchedTest,
   type SettleOptions,
 } from '../../../../src/index.js';
+import { observeBaseline } from '../../../../src/kit/service/search/baseline.js';
+import { Stock } from '../../../../src/kit/service/search/stock.js';
 import { brokenSystems, outcomeOfReport } from '../../../support/broken-systems.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { Searches } from '../../../support/nats/searches.js';
@@ -71,6 +73,13 @@ function writeConfig(name: string, text: string): string {
   return join(folder, name);
 }
 
+function withTls(name: string) {
+  const [cert, key] = [resolve('test/fixtures/tls/cert.pem'), resolve('test/fixtures/tls/key.pem')];
+  const config = writeConfig(name, `tls { cert_file: "${cert}", key_file: "${key}" }`);
+  const natsOptions = { servers: 1, config, login: { tlsCa: cert } };
+  return { natsOptions, CONNECT: JSON.stringify({ tls: { caFile: cert } }) };
+}
+
 onServers('the search', () => {
   describe.concurrent('side by side', () => {
     brokenSystems('searchFaults', {
@@ -126,15 +135,8 @@ onServers('the search', () => {
             await search(jobsComeFirst(''), { only: ['rollingRestart'], laterWork: 'optional' }),
           ),
         'TLS hides some points': async () => {
-          const [cert = '', key = ''] = ['cert', 'key'].map((name) =>
-            resolve(`test/fixtures/tls/${name}.pem`),
-          );
-          const config = writeConfig(
-            'tls.conf',
-            `tls { cert_file: "${cert}", key_file: "${key}" }`,
-          );
-          const test = eachJobIsDone({ CONNECT: JSON.stringify({ tls: { caFile: cert } }) });
-          const natsOptions = { servers: 1, config, login: { tlsCa: cert } };
+          const { natsOptions, CONNECT } = withTls('tls.conf');
+          const test = eachJobIsDone({ CONNECT });
           const report = await search(test, { natsOptions, only: ['killBeforeAck', 'sigterm'] });
           expect(report.omitted).toMatchObject([{ fault: 'killBeforeAck', cause: 'hidden' }]);
           expect(report.notTested[0]).toContain('search without it too');
@@ -266,6 +268,34 @@ onServers('the search', () => {
       expect(String(error)).toContain('postgres://shop:[redacted]@db/shop [redacted]');
       const leaks = (name: string): boolean => readFileSync(join(outDir, name)).includes('sesame');
       expect(readdirSync(outDir).filter(leaks)).toEqual([]);
+    });
+
+    it('with TLS, settled() waits for a service that goes on sending, but not for ever', async () => {
+      const { natsOptions, CONNECT } = withTls('sending.conf');
+      await withNats(
+        async ({ nats }) => {
+          const stream = await nats.stream(JOBS);
+          await startWorker(nats, { CONNECT, MODE: 'keeps sending' });
+          await stream.publish(jobs(1));
+          const fromMs = Date.now();
+          await nats.settled({ quiet: '3s' });
+          expect(Date.now() - fromMs).toBeGreaterThan(6_000);
+        },
+        { ...onOneServer(), natsOptions },
+      );
+    });
+
+    it('with TLS, the messages of the test show which service starts late', async () => {
+      const { natsOptions, CONNECT } = withTls('late.conf');
+      const test: SearchedTest = async ({ nats }) => {
+        const stream = await nats.stream(JOBS);
+        await startWorker(nats, { CONNECT });
+        await stream.publish(jobs(1));
+        await startWorker(nats, { CONNECT }, { name: 'late' });
+        const { services } = await observeBaseline(nats, new Stock(nats.parts.client));
+        expect(services.map(({ isLate }) => isLate)).toEqual([false, true]);
+      };
+      await withNats(test, { ...onOneServer(), natsOptions });
     });
 
     it('refuses to ignore a service that the test does not start', async () => {

@@ -1,6 +1,7 @@
 /** Restarts one server after the other. While its server is away, a service has to move and to work. */
+import { beyondLimit } from '../../../../base/duration-text.js';
 import { LockstepError } from '../../../../base/errors.js';
-import { counted, duration, listed } from '../../../../base/text.js';
+import { counted, listed } from '../../../../base/text.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { poll } from '../../../../io/waits.js';
 import { isReplicated, placementOf } from '../../../../nats/jetstream/descriptions.js';
@@ -252,12 +253,10 @@ function requireRecovery(
   what: string,
   { options: { recoverWithin } }: Injection,
 ): void {
-  if (recoverWithin === undefined || ms <= parsePositiveDuration('recoverWithin', recoverWithin))
-    return;
-  throw new LockstepError(
-    'checkFailed',
-    `for ${duration(ms)} ${what}; the limit is ${recoverWithin}`,
-  );
+  if (recoverWithin === undefined) return;
+  const limitMs = parsePositiveDuration('recoverWithin', recoverWithin);
+  if (ms > limitMs)
+    throw new LockstepError('checkFailed', `for ${beyondLimit(ms, limitMs)} ${what}`);
 }
 
 /** The streams and consumers that no other server has. */
