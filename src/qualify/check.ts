@@ -3,7 +3,7 @@
  * replica under its sequence, unless a limit or a client can have removed it. An unanswered message
  * may be stored, but then on all replicas and only once.
  */
-import { getOrInsert, minOf, sumOf } from '../base/collections.js';
+import { countsBy, getOrInsert, minOf, sumOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { numberOf } from '../base/json.js';
 import { counted, duration, grouped, groupedRange } from '../base/text.js';
@@ -143,29 +143,34 @@ function withoutGaps({ periods, watched, damaged }: Expectation): string[] {
  * the origin has removed. One that was not read can be on any subject.
  */
 function withCopiedMarkers(expectation: Expectation, entries: readonly Placed[]): History {
-  const { origin, periods, markers, subjectOf, releasedMs } = expectation;
+  const { origin, periods, markers, releasedMs } = expectation;
   const kept = minOf(
     periods.map(({ facts }) =>
       facts.config['allow_rollup_hdrs'] === true ? 0 : facts.maxPerSubject || Infinity,
     ),
   );
   if (origin?.hasMarkers !== true || kept === Infinity) return expectation;
+  const subjectIn = ({ seq, subject }: Placed): string | null =>
+    subject ?? markers?.get(seq)?.subject ?? null;
   /** Both by subject, and under null for any. */
-  const [newest, counts] = [new Map<string | null, number>(), new Map<string | null, number>()];
-  for (const { seq, subject, message } of entries) {
-    const on = subject ?? markers?.get(seq)?.subject ?? null;
-    counts.set(on, (counts.get(on) ?? 0) + 1);
-    if (message === null) newest.set(on, seq);
-  }
-  const isFollowed = (seq: number, message: Published | null): boolean => {
-    const subjects = [...new Set([null, message && subjectOf(message)])];
+  const [counts, nextMs] = [countsBy(entries, subjectIn), new Map<string | null, number>()];
+  /** By sequence: the earliest time of a marker that can replace it. */
+  const followedMs = new Map<number, number>();
+  for (const entry of entries.toReversed()) {
+    const { seq, subject, message, sentMs } = entry;
+    const subjects = [...new Set([null, subject])];
     const isFull = message === null || sumOf(subjects, (each) => counts.get(each) ?? 0) > kept;
-    return isFull && subjects.some((each) => seq < (newest.get(each) ?? 0));
-  };
+    const times = subjects.flatMap((each) => nextMs.get(each) ?? []);
+    if (isFull && times.length > 0) followedMs.set(seq, minOf(times));
+    if (message === null) nextMs.set(subjectIn(entry), sentMs);
+  }
   return {
     ...expectation,
     releasedMs: (seq, message) =>
-      isFollowed(seq, message) ? origin.removedMs(seq) : releasedMs(seq, message),
+      Math.min(
+        releasedMs(seq, message),
+        Math.max(origin.removedMs(seq), followedMs.get(seq) ?? Infinity),
+      ),
   };
 }
 

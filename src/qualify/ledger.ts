@@ -122,6 +122,11 @@ export function sizeAsRead({ payload, headers }: Found): number {
   return payload.length + encodedSizeOf(headers.filter(([name]) => !ADDED_BY_READINGS.test(name)));
 }
 
+/** As `bytesOf`, for a message that no ledger has. */
+export function bytesAsRead({ subject, payload, headers }: Found): number {
+  return Buffer.byteLength(subject) + HEADER_LENGTH_BYTES + encodedSizeOf(headers) + payload.length;
+}
+
 export class Ledger {
   readonly messages: Published[] = [];
   /** The sequences that acknowledgements have named. */

@@ -28,6 +28,7 @@ import {
 } from './config.js';
 import type { StreamConfig } from './config.js';
 import {
+  bytesAsRead,
   Ledger,
   MARKER_HEADER,
   sizeAsRead,
@@ -72,6 +73,8 @@ interface Marker {
   readonly subject: string;
   readonly storedMs: number;
   readonly isFromSource?: boolean;
+  /** As `bytesAsRead`. */
+  readonly bytes?: number;
   /** When it was first read. */
   readonly readMs?: number;
 }
@@ -362,7 +365,8 @@ export class TestedStream {
       const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
       // A crash may give its sequence to another.
       const readMs = known?.storedMs === storedMs ? known.readMs! : Date.now();
-      this.markers.set(seq, { subject, storedMs, isFromSource, readMs });
+      const bytes = bytesAsRead(found);
+      this.markers.set(seq, { subject, storedMs, isFromSource, bytes, readMs });
       this.places.note(seq, subject, Date.now());
       return undefined;
     }

@@ -14,7 +14,7 @@ export interface Clues
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;
   /** The delete markers that were read, by sequence. */
-  readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
+  readonly markers?: ReadonlyMap<number, { readonly subject: string; readonly bytes?: number }>;
   /** For a mirror: the sequences of its origin's markers that its filter excludes. */
   readonly excluded?: ReadonlySet<number>;
   /** The highest sequence that a server has reported, also since the last sighting. */
@@ -48,7 +48,7 @@ export function unknownEntries(
   const lasts = [...watched.sightings.values()].flat().map(({ last }) => last);
   const last = Math.min(maxOf([reached, ...lasts]), (placed.at(-1)?.seq ?? 0) + markersMax);
   const sizes = open.map((each) => bytesOf(each, subjectOf(each)));
-  const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...sizes]);
+  const bytesMax = maxOf([hasMarkers ? MARKER_BYTES : 0, ...sizes]);
   const subjects = new Set(open.flatMap((each) => subjectOf(each) ?? []));
   const openIn = counterOf(open, passedUntilMs);
   const voidIn = counterOf(hasMarkers ? [] : unplaced.filter(isVoid), passedUntilMs);
@@ -58,7 +58,7 @@ export function unknownEntries(
     return { ...gap, length: Math.min(gap.length, used) };
   });
   return holesIn(gaps, messagesMax + 2 * markersMax).flatMap((hole) => {
-    const marked = markers?.get(hole.seq)?.subject;
+    const { subject: marked, bytes = bytesMax } = markers?.get(hole.seq) ?? {};
     if (marked === undefined && excluded?.has(hole.seq) === true) return [];
     const candidates =
       marked === undefined ? subjects : new Set(subjects.has(marked) ? [marked] : []);

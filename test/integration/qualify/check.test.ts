@@ -973,3 +973,24 @@ it.each<[string, Partial<Published>, string[]]>([
   const periods = [period({ max_msgs: 3 })];
   expect(symptomsOf(check(published, [holding(all, [8, 10])], { periods }))).toEqual(symptoms);
 });
+
+it('a copied marker replaces nothing before it can have been written', () => {
+  const published = publish(10, (seq) => (seq === 1 ? 'a' : `${seq}`));
+  const periods = [period({ subject_delete_marker_ttl: 1e9, max_age: 1e9 })];
+  const { removedMs } = check(published, [], {
+    origin: check(published, [], { periods }),
+    periods: [period({ max_msgs_per_subject: 1 })],
+    markers: new Map([[11, { subject: 'a' }]]),
+    reached: 11,
+  });
+  expect(removedMs(1)).toBe(9 * SECOND);
+});
+
+it.each([
+  [{}, []],
+  [{ bytes: 100 }, ['lost']],
+])('a marker with %j pushes a message out of 400 bytes: %j', (size, symptoms) => {
+  const periods = [period({ subject_delete_marker_ttl: 1e9, max_bytes: 400 })];
+  const markers = new Map([[2, { subject: 'b', ...size }]]);
+  expect(symptomsOf(check(publish(1), [[]], { periods, markers, reached: 2 }))).toEqual(symptoms);
+});
