@@ -1,4 +1,5 @@
 /** Crashes a server on which a service relies, and starts it again. */
+import { LockstepError } from '../../../../base/errors.js';
 import { plain } from '../../../../base/one-line.js';
 import { passes, poll } from '../../../../io/waits.js';
 import { hasReader, listConsumers } from '../../../../testbed/client.js';
@@ -11,6 +12,7 @@ import {
   type Observed,
   type Proof,
 } from '../injection.js';
+import { watchElections } from './elections.js';
 
 const FOR_THE_MOVE = { withinMs: 10_000, everyMs: 20 };
 /** A service may pause after a reconnect, or rely on its old pull request. */
@@ -59,6 +61,7 @@ export function servedTheService(
 async function crashAndStart(on: Injection): Promise<Restart> {
   const { service, point, servers, parts } = on;
   const { proxies } = service;
+  const untilLed = on.options.recoverWithin === undefined ? null : await watchElections(parts);
   const first = await leadOf(on);
   const serverOf = (lead: Lead | null): string => {
     const isLeaders = point.server !== 'own' || proxies.connected.includes(lead?.server ?? '');
@@ -74,6 +77,11 @@ async function crashAndStart(on: Injection): Promise<Restart> {
   await servers.kill(server, {});
   await servers.start(server);
   await servers.untilHealthy();
+  if ((await untilLed?.()) === false)
+    throw new LockstepError(
+      'harness',
+      `after the crash of ${server}, a stream or a consumer got no leader`,
+    );
   const led = server === lead?.server ? lead.led : null;
   const hasOthers = parts.servers.length > 1 && consumerCount > 1;
   return { endedMs: Date.now(), server, led, wasConnected, hasOthers };
