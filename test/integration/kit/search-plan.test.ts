@@ -995,6 +995,12 @@ describe('a second consumer gets the sixth message and the tenth', () => {
     expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 6 });
   });
 
+  it('it steps down while idle after its first one, if another service passes that on', () => {
+    const sends = messages.map(() => 'front');
+    const point = pointsOf({ ...baseline, sends }, 'consumerStepDown').at(-1);
+    expect(point).toMatchObject({ at: 'idle', nth: 6, hold: 10 });
+  });
+
   it('it steps down during its own work', () => {
     const own = pointsOf(baseline, 'consumerStepDown').filter(({ consumer }) => consumer);
     expect(own).toMatchObject([{ consumer: 'books' }, { stream: 'IN', consumer: 'refunds' }]);
@@ -1643,3 +1649,14 @@ it('behind TLS, SIGTERM meets a service before its first message and before the 
   const points = pointsOf({ ...known, isOpaque: true }, 'sigterm').filter(({ quiet }) => quiet);
   expect(points).toMatchObject([{ at: 'ready' }, { at: 'test', nth: 8, hold: 10 }]);
 });
+
+it.each<ServiceFault>(['partition', 'serverRestart', 'rollingRestart'])(
+  '%s aims at no message whose duplicate would repair its loss',
+  (fault) => {
+    const messages = work([20, 20], 'serial', () => 0);
+    const steps = stepsOf(messages).map((step): TimedStep =>
+      step.seq === 3 ? { ...step, among: 'originals' } : step,
+    );
+    expect(pointsOf(baselineOf(messages, { steps }), fault)[0]).toMatchObject({ nth: 2 });
+  },
+);

@@ -334,7 +334,9 @@ export class Coverage {
       // The message of a rare path may not have come, so that the first one took its place.
       if (!isOutage(fault) && nth === 1 && goal!.points.every((each) => (each.nth ?? 1) > 1))
         return `${pointText({ fault, ...planned })}, which was not reached`;
-      const isWider = subject !== planned.subject || consumer !== planned.consumer;
+      const isWider = goal!.points.every(
+        (each) => each.subject !== subject || each.consumer !== consumer,
+      );
       return isWider
         ? `${siteText(planned)} by itself, because its name differs between trials`
         : [];

@@ -306,7 +306,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     happens:
       "The leaders of a stream's consumers step down, after a delivery of each and while each reader is idle, also once each has had a message.",
     shows:
-      'Other servers led. A pass names a consumer that did not step down after its first message.',
+      'Other servers led. A pass names a consumer that did not step down while idle after its first message.',
     finds: 'It stops consuming, as after "409 Leadership Change".',
   }),
   dependencyOutage: row({

@@ -45,12 +45,7 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   const number = maxOf(
     firsts.map((step) => numberOf(step) ?? 0).filter((each) => each < baseline.sentByTest),
   );
-  // A message that another service has passed on has no number, so its place has to do.
-  const inputs = inputsIn(service.steps);
-  const places = firsts.flatMap((step) =>
-    numberOf(step) === undefined ? inputs.indexOf(step) + 1 : [],
-  );
-  const nth = maxOf(places.filter((each) => each < inputs.length));
+  const nth = lastPassedOn(firsts, service, baseline);
   const numbered = number > early.nth ? idleBefore(number + 1, service, baseline) : null;
   const isLater = nth > Math.max(early.nth, numbered?.nth ?? 0) && baseline.sentByTest > 1;
   return [
@@ -59,6 +54,16 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
     ...(isLater ? [{ ...early, nth, hold: baseline.sentByTest }] : []),
   ];
 };
+
+/** A message that another service has passed on has no number, so its place has to do. One more has to follow. */
+function lastPassedOn(some: readonly Step[], { steps }: KnownService, baseline: Baseline): number {
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  const inputs: readonly Step[] = inputsIn(steps);
+  const places = some.flatMap((step) =>
+    numberOf(step) === undefined ? inputs.indexOf(step) + 1 : [],
+  );
+  return maxOf(places.filter((each) => each < inputs.length));
+}
 
 /**
  * The other idle points come right after a message, when a service may still work or pause. Before its
@@ -188,11 +193,16 @@ export function alsoAfterEachConsumer(find: PointFinder): PointFinder {
     const late = goals.flatMap(({ points: [point] }) => {
       const service = baseline.services.find(({ name }) => name === point?.service);
       if (service === undefined || point?.at !== 'idle') return [];
-      const firsts = sourcesIn(inputsIn(service.steps), baseline.streams)
+      const begins = sourcesIn(inputsIn(service.steps), baseline.streams)
         .filter(({ source }) => source.stream === point.stream)
-        .map(({ steps }) => begunWith(steps[0]!, point.nth!, service, baseline));
+        .map(({ steps }) => steps[0]!);
+      const firsts = begins.map((step) => begunWith(step, point.nth!, service, baseline));
       const number = maxOf(firsts.filter((each) => each < baseline.sentByTest));
-      if (number <= point.nth!) return [];
+      if (number <= point.nth!) {
+        const nth = lastPassedOn(begins, service, baseline);
+        const later = { ...point, nth, hold: baseline.sentByTest };
+        return nth > point.nth! ? { later, isOnly: false } : [];
+      }
       const later = { ...point, ...idleBefore(number + 1, service, baseline) };
       const isShared = baseline.services.some(
         (each) =>

@@ -46,7 +46,7 @@ function otherKinds({ steps }: KnownService, { streams }: Baseline): Source[] {
     steps.flatMap((step) => (step.handling ? [[deliveryKey(step), step.atMs]] : [])),
   );
   const inHand = sourcesIn(inputs, streams).map(({ steps: own }) => {
-    const received = own.slice(0, placeIn(own.length, 0));
+    const received = own.slice(0, earlyPlaceIn(own));
     return received.filter(
       (step) => (endsMs.get(deliveryKey(step)) ?? Infinity) >= received.at(-1)!.atMs,
     );
@@ -61,7 +61,7 @@ function sourcePoints({ name: service, steps }: KnownService, { streams }: Basel
   const points = sourcesIn(inputsIn(steps), streams).map(({ where, steps: own }) => ({
     service,
     ...where,
-    nth: placeIn(own.length, 0),
+    nth: earlyPlaceIn(own),
   }));
   const rankOf = (point: Point): number =>
     point.stream === undefined
@@ -167,7 +167,7 @@ function duringEachConsumer(baseline: Baseline): Goal[] {
     .map(({ source, steps, service, inputs }) => {
       // The stream of a step-down is its target, and does not narrow its trigger.
       const counted = inputs.filter(({ consumer }) => consumer === (source.consumer ?? consumer));
-      const nth = counted.indexOf(steps[placeIn(steps.length, 0) - 1]!) + 1;
+      const nth = counted.indexOf(steps[earlyPlaceIn(steps) - 1]!) + 1;
       return { points: [{ service, ...source, nth }] };
     });
 }
@@ -196,17 +196,27 @@ export function workPoint(
   { name: service, steps, isUnconnected }: KnownService,
   baseline: Baseline,
 ): Point[] {
-  const count = (at: FaultTrigger): number =>
-    steps.filter((step) => isTriggeredBy(at, step)).length;
-  const candidates = [
-    [{ service }, count('receive')],
-    [{ service, at: 'publish' }, count('publish')],
-    [{ service, at: 'test' }, baseline.isOpaque && !isUnconnected ? baseline.sentByTest : 0],
-  ] as const;
-  return candidates
-    .filter(([, all]) => all > 0)
-    .slice(0, 1)
-    .map(([point, all]) => ({ ...point, nth: placeIn(all, 0) }));
+  const stepsAt = (at: FaultTrigger): Step[] => steps.filter((step) => isTriggeredBy(at, step));
+  const [inputs, publishes] = [stepsAt('receive'), stepsAt('publish')];
+  if (inputs.length > 0) return [{ service, nth: earlyPlaceIn(inputs) }];
+  if (publishes.length > 0) return [{ service, at: 'publish', nth: placeIn(publishes.length, 0) }];
+  const { isOpaque, sentByTest } = baseline;
+  return isOpaque && !isUnconnected && sentByTest > 0
+    ? [{ service, at: 'test', nth: placeIn(sentByTest, 0) }]
+    : [];
+}
+
+/** Of one whose loss would show, unlike that of a duplicate or a rejected one. Most of the others have to follow. */
+function earlyPlaceIn(inputs: readonly Step[]): number {
+  const planned = placeIn(inputs.length, 0);
+  const usual = inputs.flatMap(({ among, rejection }, at) =>
+    (among ?? rejection) === undefined ? at + 1 : [],
+  );
+  return (
+    usual.findLast((place) => place <= planned) ??
+    usual.find((place) => place <= inputs.length / 2) ??
+    planned
+  );
 }
 
 export function noWork({ isOpaque, services }: Baseline): Absence {

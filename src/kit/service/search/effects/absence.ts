@@ -1,4 +1,5 @@
 /** Measures for how long no instance of a service has had a connection to NATS. */
+import { getOrInsert } from '../../../../base/collections.js';
 import type { Service } from '../../service.js';
 import { siblingsOf } from '../injection.js';
 
@@ -9,8 +10,7 @@ export class Absences implements Disposable {
   readonly #seen = new Map<Service, { sinceMs: number | null; longestMs: number }>();
   readonly #timer: NodeJS.Timeout;
 
-  constructor(watched: readonly Service[], all: readonly Service[]) {
-    for (const service of watched) this.#seen.set(service, { sinceMs: null, longestMs: 0 });
+  constructor(all: readonly Service[]) {
     this.#timer = setInterval(() => {
       for (const [service, seen] of this.#seen) {
         const isAway = [service, ...siblingsOf(service, all)].every(
@@ -20,6 +20,11 @@ export class Absences implements Disposable {
         seen.longestMs = Math.max(seen.longestMs, Date.now() - (seen.sinceMs ?? Infinity));
       }
     }, LOOK_EVERY_MS);
+  }
+
+  watch(services: readonly Service[]): void {
+    for (const service of services)
+      getOrInsert(this.#seen, service, () => ({ sinceMs: null, longestMs: 0 }));
   }
 
   longestMsOf(service: Service): number {

@@ -31,6 +31,11 @@ const STAYS_MAX = { attempts: 5, ms: 10_000 };
 /** By default, a server keeps its clients this long after its notice. */
 const GRACE_PERIOD = { withinMs: 10_000, everyMs: 20 };
 
+interface Turn {
+  readonly server: string;
+  readonly absences: Absences;
+}
+
 interface RollingRestart extends Observed {
   /** The services that lost their server, those that took another, and those that worked there. */
   readonly left: ReadonlySet<string>;
@@ -62,6 +67,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
   ];
   const moves: Service[] = [];
   const [warned, metNotice] = [new Set<string>(), new Set<string>()];
+  using absences = new Absences(services);
   for (const server of inTurn(on)) {
     const hit = services.filter(({ proxies }) => proxies.connected.includes(server));
     const movers =
@@ -70,7 +76,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     for (const { group } of hit) left.add(group);
     for (const name of away) single.add(name);
     const counts = movers.map(({ proxies }) => proxies.connections);
-    using absences = new Absences(movers, services);
+    absences.watch(movers);
     const unwarned = movers.filter(({ group }) => !warned.has(group));
     if (on.point.amidMessages === true && unwarned.length > 0 && away.length === 0) {
       for (const { group } of unwarned) warned.add(group);
@@ -91,6 +97,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
       if (await worksWithout(server, service, sinceMs, on)) worked.add(service.group);
     }
     await asHarness(servers.start(server).then(() => servers.untilHealthy()));
+    for (const service of moves) requirePresence(service, { server, absences }, on);
   }
   return {
     endedMs: Date.now(),
@@ -218,7 +225,7 @@ function secondMoveOf(service: string): string {
 function untilMoved(
   service: Service,
   count: number,
-  { server, absences }: { server: string; absences: Absences },
+  { server, absences }: Turn,
   on: Injection,
 ): Promise<void> {
   const { parts } = on;
@@ -226,11 +233,7 @@ function untilMoved(
   const before = proxies.refusals.get(server)!;
   const fromMs = Date.now();
   return parts.patience.until(`${name} to move to another server`, { within: MOVE_WITHIN }, () => {
-    requireRecovery(
-      absences.longestMsOf(service),
-      `${name} had no connection in the restart of ${server}`,
-      on,
-    );
+    requirePresence(service, { server, absences }, on);
     const attempts = proxies.refusals.get(server)! - before;
     const open = proxies.connected.includes(server) ? 0 : proxies.connections;
     // It may have closed one of its connections on purpose.
@@ -245,6 +248,12 @@ function untilMoved(
       return { seen };
     throw new LockstepError('checkFailed', `${seen}: give each client all URLs of NATS_URL`);
   });
+}
+
+/** Errors: checkFailed. */
+function requirePresence(service: Service, { server, absences }: Turn, on: Injection): void {
+  const what = `${service.name} had no connection in the restart of ${server}`;
+  requireRecovery(absences.longestMsOf(service), what, on);
 }
 
 /** The restart waits for its services, so their recovery lies within the fault. Errors: checkFailed. */

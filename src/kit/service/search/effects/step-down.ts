@@ -19,7 +19,7 @@ const FOR_THE_STREAM = { withinMs: 30_000, everyMs: 300 };
 
 interface StepDown extends Observed {
   readonly leaders: readonly { readonly before: string; readonly after: string }[];
-  /** Those of the consumers that had given a message, as `stepDownOf` words them. */
+  /** Those of the idle consumers that had given a message, as `stepDownOf` words them. */
   readonly moved?: readonly string[];
 }
 
@@ -51,12 +51,12 @@ export async function stepDownConsumers(on: Injection): Promise<StepDown> {
   const read = own.filter(({ name }) =>
     on.recovery.hasSeen({ stream: stream.name, consumer: name }),
   );
-  const moved = read.map(({ name }) => stepDownOf(stream.name, name));
+  const moved = on.point.at === 'idle' ? read.map(({ name }) => stepDownOf(stream.name, name)) : [];
   return { ...(await asHarness(stepDown(consumers, on, on.untilPulled))), moved };
 }
 
 export function stepDownOf(stream: string, consumer: string): string {
-  return `a step-down of the consumer ${plain(consumer)} of ${plain(stream)} after its first message`;
+  return `a step-down of the idle consumer ${plain(consumer)} of ${plain(stream)} after its first message`;
 }
 
 export function anotherLeads({ leaders, moved = [] }: StepDown): Proof {
