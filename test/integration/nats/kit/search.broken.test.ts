@@ -9,8 +9,6 @@ import {
   type SearchedTest,
   type SettleOptions,
 } from '../../../../src/index.js';
-import { observeBaseline } from '../../../../src/kit/service/search/baseline.js';
-import { Stock } from '../../../../src/kit/service/search/stock.js';
 import { brokenSystems, outcomeOfReport } from '../../../support/broken-systems.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { Searches } from '../../../support/nats/searches.js';
@@ -285,17 +283,20 @@ onServers('the search', () => {
       );
     });
 
-    it('with TLS, the messages of the test show which service starts late', async () => {
+    it('with TLS, a service that starts late meets a rolling restart too', async () => {
       const { natsOptions, CONNECT } = withTls('late.conf');
+      // TLS prevents early redeliveries.
+      const env = { CONNECT, CONSUMER: JSON.stringify({ ack_wait: 2e9 }) };
       const test: SearchedTest = async ({ nats }) => {
         const stream = await nats.stream(JOBS);
-        await startWorker(nats, { CONNECT });
+        await startWorker(nats, env);
         await stream.publish(jobs(1));
-        await startWorker(nats, { CONNECT }, { name: 'late' });
-        const { services } = await observeBaseline(nats, new Stock(nats.parts.client));
-        expect(services.map(({ isLate }) => isLate)).toEqual([false, true]);
+        await startWorker(nats, env, { name: 'late' });
+        await stream.publish(jobs(2));
+        await nats.settled();
       };
-      await withNats(test, { ...onOneServer(), natsOptions });
+      const { trials } = await search(test, { natsOptions, only: ['rollingRestart'] });
+      expect(trials.at(-1)).toMatchObject({ outcome: 'passed', point: { service: 'late' } });
     });
 
     it('refuses to ignore a service that the test does not start', async () => {
