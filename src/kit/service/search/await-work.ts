@@ -1,13 +1,13 @@
 /** Requires work of a service, as far as the test has any for it. */
 import { numberOf, objectOf } from '../../../base/json.js';
 import { plain } from '../../../base/one-line.js';
-import { filtersOf, listConsumers, type ListedConsumer } from '../../../testbed/client.js';
+import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import { seenInError, type Look } from '../../../testbed/until.js';
-import { matches } from '../../../verify/selection.js';
 import type { Traffic } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import type { Destination } from '../test-parts.js';
 import { withoutReplaced } from './consumers.js';
+import { isFor } from './effects/downtime.js';
 import type { Injection } from './injection.js';
 
 /** A message that has given no work after this time was not for these services. */
@@ -93,14 +93,11 @@ function isExcluded(
   { parts }: Injection,
 ): boolean {
   if (to === null) return false;
-  const filters = parts.traffic.createdConsumers
-    .filter(
-      ({ stream, name }) =>
-        stream === to.stream &&
-        services.some(({ proxies }) => proxies.observer.reads(stream, name)),
-    )
-    .flatMap(({ info }) => filtersOf(info));
-  return filters.length > 0 && !filters.some((filter) => matches(filter, to.subject));
+  const read = parts.traffic.createdConsumers.filter(
+    ({ stream, name }) =>
+      stream === to.stream && services.some(({ proxies }) => proxies.observer.reads(stream, name)),
+  );
+  return read.length > 0 && !read.some((each) => isFor(each, to));
 }
 
 function presentOf(

@@ -8,7 +8,7 @@ import type { Goal, Point, PointFinder } from './goal.js';
 import { pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn, sitesIn, sourcesIn } from './sites.js';
-import { workPoint } from './work-points.js';
+import { clientsIn, workPoint } from './work-points.js';
 
 /** @param early  after the service's first few messages */
 type Choice = (
@@ -103,8 +103,9 @@ export function alsoAfterQuiet(find: PointFinder): PointFinder {
 }
 
 /** Without frames, only the test's messages and the servers' counts show that a service is idle. */
-function atRestBehindTls({ isOpaque, services, sentByTest }: Baseline): Point[] {
-  const clients = isOpaque ? services.filter(({ isUnconnected }) => !isUnconnected) : [];
+function atRestBehindTls(baseline: Baseline): Point[] {
+  const { isOpaque, sentByTest } = baseline;
+  const clients = isOpaque ? clientsIn(baseline) : [];
   return clients.flatMap(({ name: service, instances, sentBefore = 0 }): Point[] => {
     const unused = { service, at: 'ready', nth: instances } as const;
     const nth = sentByTest - sentBefore;

@@ -173,7 +173,7 @@ function duringEachConsumer(baseline: Baseline): Goal[] {
 }
 
 /** The services that an outage of NATS can meet. */
-function clientsIn({ services }: Baseline): KnownService[] {
+export function clientsIn({ services }: Baseline): KnownService[] {
   return services.filter(({ isUnconnected }) => !isUnconnected);
 }
 

@@ -196,7 +196,8 @@ async function storeForEach(
   return durables.filter((each) => !waiting.has(each));
 }
 
-function isFor({ stream, info }: ListedConsumer, to: Destination): boolean {
+/** @internal */
+export function isFor({ stream, info }: ListedConsumer, to: Destination): boolean {
   return stream === to.stream && filtersOf(info).some((filter) => matches(filter, to.subject));
 }
 

@@ -1,4 +1,4 @@
-/** A server calls itself healthy while its streams and consumers still elect their leaders. */
+/** Waits for the elections after a crash. A server calls itself healthy before they are over. */
 import type { Json } from '../../../../base/json.js';
 import { poll } from '../../../../io/waits.js';
 import { API_ERROR } from '../../../../nats/assumptions.js';
@@ -15,14 +15,14 @@ type Question = (admin: JetStreamAdmin) => Promise<Json>;
 
 /**
  * Call it before a crash. Returns a wait until each replicated stream and consumer of that time has a
- * leader again, or is deleted. False: one has none.
+ * leader again, or is deleted. It resolves to the names of those that have none.
  *
  * @internal
  */
 export async function watchElections({
   client,
   signal,
-}: Pick<TestParts, 'client' | 'signal'>): Promise<() => Promise<boolean>> {
+}: Pick<TestParts, 'client' | 'signal'>): Promise<() => Promise<string[]>> {
   const questions = await client.requestWithRetries(replicatedIn);
   const isLed = (question: Question): Promise<boolean> =>
     client.ask(question).then(
@@ -30,19 +30,20 @@ export async function watchElections({
       (error: unknown) => DELETED.includes(apiErrorOf(error)),
     );
   return async () => {
-    const waits = questions.map((each) =>
-      poll(FOR_A_LEADER, async () => signal.aborted || isLed(each)),
+    const waits = Array.from(questions, async ([name, each]) =>
+      (await poll(FOR_A_LEADER, async () => signal.aborted || isLed(each))) ? [] : [name],
     );
-    return (await Promise.all(waits)).every(Boolean);
+    return (await Promise.all(waits)).flat();
   };
 }
 
-async function replicatedIn(admin: JetStreamAdmin): Promise<Question[]> {
-  const questions: Question[] = [];
+async function replicatedIn(admin: JetStreamAdmin): Promise<Map<string, Question>> {
+  const questions = new Map<string, Question>();
   for (const name of await admin.streamNames())
     if (isReplicated(await admin.streamInfo(name)))
-      questions.push((later) => later.streamInfo(name));
+      questions.set(name, (later) => later.streamInfo(name));
   for (const { stream, name, info } of await listConsumers(admin))
-    if (isReplicated(info)) questions.push((later) => later.consumerInfo(stream, name));
+    if (isReplicated(info))
+      questions.set(`consumer ${name} of ${stream}`, (later) => later.consumerInfo(stream, name));
   return questions;
 }

@@ -1,6 +1,7 @@
 /** Crashes a server on which a service relies, and starts it again. */
 import { LockstepError } from '../../../../base/errors.js';
 import { plain } from '../../../../base/one-line.js';
+import { listed } from '../../../../base/text.js';
 import { passes, poll } from '../../../../io/waits.js';
 import { hasReader, listConsumers } from '../../../../testbed/client.js';
 import {
@@ -77,10 +78,11 @@ async function crashAndStart(on: Injection): Promise<Restart> {
   await servers.kill(server, {});
   await servers.start(server);
   await servers.untilHealthy();
-  if ((await untilLed?.()) === false)
+  const unled = (await untilLed?.()) ?? [];
+  if (unled.length > 0)
     throw new LockstepError(
       'harness',
-      `after the crash of ${server}, a stream or a consumer got no leader`,
+      `after the crash of ${server}, ${plain(listed(unled))} got no leader`,
     );
   const led = server === lead?.server ? lead.led : null;
   const hasOthers = parts.servers.length > 1 && consumerCount > 1;

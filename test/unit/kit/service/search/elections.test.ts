@@ -20,7 +20,7 @@ it.each(['streamInfo', 'consumerInfo'] as const)(
       .mockClear()
       .mockRejectedValueOnce(new Error('no answer'))
       .mockResolvedValueOnce({ cluster: { replicas } });
-    expect(await untilLed()).toBe(true);
+    expect(await untilLed()).toEqual([]);
     expect(admin[request]).toHaveBeenCalledTimes(3);
   },
 );
