@@ -15,7 +15,6 @@ import { isStreamName } from '../../nats/connect/subjects.js';
 import { placed } from '../../nats/jetstream/placement.js';
 import { makeFolder } from '../../nats/servers/folder.js';
 import { TestbedClient } from '../../testbed/client.js';
-import type { Testbed } from '../../testbed/testbed.js';
 import { Waits } from '../cluster/pending-calls.js';
 import { keysOf, objectsOf } from './buckets.js';
 import { timestamp } from './clock.js';
@@ -27,9 +26,8 @@ import type { FrontDoor } from './outside/front-door.js';
 import { Outside, type DependencyOptions } from './outside/outside.js';
 import { Patience } from './patience.js';
 import type { Command, ServiceFunction } from './program.js';
-import type { User } from './proxy/admission.js';
 import { ClientObserver } from './proxy/client-observer.js';
-import { ClientProxies } from './proxy/client-proxies.js';
+import { ClientProxies, type ProxiedServers } from './proxy/client-proxies.js';
 import { STEPS_MAX, Traffic } from './proxy/traffic.js';
 import { sendRequest, type Reply, type RequestOptions } from './request.js';
 import { checkArmOptions, checkPoint } from './search/arguments.js';
@@ -56,10 +54,7 @@ import { quietAfterTest, type TestParts } from './test-parts.js';
  *
  * @internal
  */
-export interface Place {
-  readonly bed: Testbed;
-  /** The user for clients without credentials; null: clients need their own. */
-  readonly user: User | null;
+export interface Place extends ProxiedServers {
   readonly settings: Settings;
   /** Knows the credentials of the servers. */
   readonly redactor: Redactor;

@@ -10,7 +10,7 @@ import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { poll } from '../../io/waits.js';
 import { Holds } from '../../nats/servers/holds.js';
-import type { Way } from '../../nats/servers/route-proxy.js';
+import type { Way } from '../../nats/servers/passage.js';
 import { MET, type Look, type Within } from '../../testbed/until.js';
 import { isDebugging } from '../environment.js';
 import type { Lasting } from './healings.js';

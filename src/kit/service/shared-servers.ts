@@ -18,6 +18,7 @@ import { CLUSTER_SIZES } from '../../nats/servers/cluster.js';
 import { Testbed, type TestbedOptions } from '../../testbed/testbed.js';
 import { Accounts } from './accounts.js';
 import { NatsFixture } from './nats-fixture.js';
+import { TlsTerminator } from './proxy/tls-terminator.js';
 
 /** The options for the servers of a suite. */
 export interface NatsOptions {
@@ -60,6 +61,7 @@ const ANSWER_WITHIN_MS = 1_000;
 export class SharedServers implements AsyncDisposable {
   readonly #setup: TestbedOptions;
   readonly #login: Login;
+  readonly #tls: TlsTerminator | null;
   readonly #index: number;
   /** Null: the user's configuration determines who may connect. */
   readonly #accounts: Accounts | null;
@@ -75,6 +77,7 @@ export class SharedServers implements AsyncDisposable {
     this.#accounts = setup.sealed === undefined ? new Accounts() : null;
     this.#setup = { ...setup, accounts: this.#accounts?.all ?? [] };
     this.#login = login;
+    this.#tls = setup.sealed === undefined ? null : TlsTerminator.of(setup.sealed.settings, login);
   }
 
   /** Errors: usage, also if there is no nats-server or it rejects the configuration; harness. */
@@ -143,6 +146,7 @@ export class SharedServers implements AsyncDisposable {
     const place = {
       bed,
       user,
+      tls: this.#tls,
       settings: this.#settingsOf(bed, account),
       redactor,
       index: this.#index,

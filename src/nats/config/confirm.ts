@@ -2,7 +2,7 @@
 import { objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { isAtLeast } from '../version.js';
-import { isBlock, type Block, type Value } from './values.js';
+import { settingAt, type Block, type Value } from './values.js';
 
 /** What a server shows of its settings. */
 export interface Running {
@@ -84,13 +84,6 @@ export function lostSetting(settings: Block, { varz, log }: Running): string | n
     return `${given.place!}: ${setting} is not in force on nats-server ${plain(version)}: ${values}`;
   }
   return null;
-}
-
-function settingAt(settings: Block, path: string): ReturnType<Block['get']> {
-  const [key = '', ...rest] = path.split('.');
-  const setting = settings.get(key);
-  if (rest.length === 0) return setting;
-  return isBlock(setting?.value) ? settingAt(setting.value, rest.join('.')) : undefined;
 }
 
 function wordOf(value: Value | undefined): string | null {

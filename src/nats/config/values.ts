@@ -40,3 +40,11 @@ export function isUnset(value: Value): value is Unset {
 export function blockOf(values: Readonly<Record<string, Value>>): Map<string, Setting> {
   return new Map(Object.entries(values).map(([key, value]) => [key, { value, place: null }]));
 }
+
+/** @param path  such as `tls.verify` */
+export function settingAt(settings: Block, path: string): Setting | undefined {
+  const [key = '', ...rest] = path.split('.');
+  const setting = settings.get(key);
+  if (rest.length === 0) return setting;
+  return isBlock(setting?.value) ? settingAt(setting.value, rest.join('.')) : undefined;
+}

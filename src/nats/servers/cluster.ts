@@ -12,7 +12,8 @@ import { settingsFor } from '../connect/settings.js';
 import { untilPlaceable } from '../jetstream/placement.js';
 import { versionOf } from './binary.js';
 import { hasRivals, isReady, notReady, viewOf, type View } from './readiness.js';
-import { RouteProxy, type Routes } from './route-proxy.js';
+import type { Routes } from './passage.js';
+import { RouteProxy } from './route-proxy.js';
 import { NatsServer } from './server.js';
 
 export const CLUSTER_SIZES = [1, 3, 5] as const;

@@ -4,30 +4,14 @@
  * either end gives up. A cut can also reset connections, like a firewall that rejects them.
  */
 import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
-
-/** Direction of bytes: from the server that connected, or to it. */
-export type Way = 'there' | 'back';
-
-/** Since 2.10, servers keep a connection apart for the system account. */
-export type Routes = 'all' | 'system';
-
-type Held = Readonly<Record<Routes, Readonly<Record<Way, number>>>>;
-
-/** Streams through which the bytes of one connection pass. They may read and change them. */
-export interface Tap extends Readonly<Record<Way, Duplex>> {
-  /** @param unsent  bytes on their way there that a cut has held back until the end */
-  close(unsent: Buffer | null): void;
-}
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { Passage, type Routes, type Tapping, type Way } from './passage.js';
 
 /**
  * Two servers that dial each other at the same moment each close the other's connection as a
  * duplicate, and retry. A late proxy would pass both on together every time, so one has to wait.
  */
 const HEAD_START_MS = 500;
-/** Such a connection has this key in its first INFO. Upstream: route.go, RouteAccount. */
-const SYSTEM_ROUTE = { key: '"route_account":', withinBytes: 8_192 };
 
 export class RouteProxy implements AsyncDisposable {
   readonly #listener: Server;
@@ -42,25 +26,22 @@ export class RouteProxy implements AsyncDisposable {
   #connectedMs = -Infinity;
   /** Connections that wait for the head start of the opposite proxy. */
   readonly #waiting = new Map<Socket, NodeJS.Timeout>();
-  readonly #openTap: (() => Tap) | null;
+  readonly #tapping: Tapping | null;
 
-  private constructor(target: () => number | null, openTap: (() => Tap) | null) {
+  private constructor(target: () => number | null, tapping: Tapping | null) {
     this.#target = target;
-    this.#openTap = openTap;
+    this.#tapping = tapping;
     this.#listener = createServer({ noDelay: true }, (socket) => {
       this.#accept(socket);
     });
   }
 
-  /**
-   * @param target  loopback port on which the other server accepts routes now; null: it is down
-   * @param openTap  called for each connection
-   */
+  /** @param target  loopback port on which the other server accepts routes now; null: it is down */
   static async open(
     target: () => number | null,
-    openTap: (() => Tap) | null = null,
+    tapping: Tapping | null = null,
   ): Promise<RouteProxy> {
-    const proxy = new RouteProxy(target, openTap);
+    const proxy = new RouteProxy(target, tapping);
     proxy.#listener.listen(0, '127.0.0.1');
     await once(proxy.#listener, 'listening');
     return proxy;
@@ -142,7 +123,7 @@ export class RouteProxy implements AsyncDisposable {
     this.#passages.add(passage);
     // Opening a connection needs packets in both directions.
     if (this.isHeld) passage.starve();
-    else passage.connect(port, this.#openTap);
+    else passage.connect(port, this.#tapping);
   }
 
   #acceptLater(near: Socket): void {
@@ -153,105 +134,4 @@ export class RouteProxy implements AsyncDisposable {
     };
     this.#waiting.set(near.on('error', ignore), setTimeout(accept, HEAD_START_MS));
   }
-}
-
-/** One connection through a proxy. */
-class Passage {
-  readonly #near: Socket;
-  readonly #onEnd: (ended: Passage) => void;
-  /** Null: the connection was never made, because it was attempted during a cut. */
-  #far: Socket | null = null;
-  #tap: Tap | null = null;
-  #open = { there: true, back: true };
-  #isSystem = false;
-
-  constructor(near: Socket, onEnd: (ended: Passage) => void) {
-    this.#near = near;
-    this.#onEnd = onEnd;
-    this.#follow(near);
-  }
-
-  get isWhole(): boolean {
-    return this.#far?.readyState === 'open' && this.#near.readyState === 'open';
-  }
-
-  connect(port: number, openTap: (() => Tap) | null): void {
-    this.#far = connect({ port, host: '127.0.0.1', noDelay: true });
-    this.#follow(this.#far);
-    this.#tap = openTap?.() ?? null;
-    this.#tap?.there.pipe(this.#far);
-    this.#tap?.back.pipe(this.#near);
-    this.#near.pipe(this.#tap?.there ?? this.#far);
-    this.#far.pipe(this.#tap?.back ?? this.#near);
-    if (openTap === null) this.#readGreeting();
-  }
-
-  /** Never reaches the other side. The server that connected finds out by itself. */
-  starve(): void {
-    this.#near.resume();
-    this.#open = { there: false, back: false };
-  }
-
-  flow({ all, system }: Held): void {
-    const isOpen = (way: Way): boolean => all[way] === 0 && !(this.#isSystem && system[way] > 0);
-    const open = { there: isOpen('there'), back: isOpen('back') };
-    if (this.#far === null) {
-      // It is too late to connect now. Once this connection ends, the server retries at once.
-      if (open.there && open.back) this.reset();
-      return;
-    }
-    const before = this.#open;
-    this.#open = open;
-    if (open.there !== before.there) turn(this.#near, this.#tap?.there ?? this.#far, open.there);
-    if (open.back !== before.back) turn(this.#far, this.#tap?.back ?? this.#near, open.back);
-    this.#endTogether();
-  }
-
-  reset(): void {
-    this.#tap?.close(this.#open.there ? null : (this.#near.read() as Buffer | null));
-    abort(this.#near);
-    if (this.#far !== null) abort(this.#far);
-  }
-
-  #readGreeting(): void {
-    let head = '';
-    const read = (piece: Buffer): void => {
-      head += piece.toString('latin1', 0, SYSTEM_ROUTE.withinBytes);
-      this.#isSystem = head.includes(SYSTEM_ROUTE.key);
-      if (this.#isSystem || head.length >= SYSTEM_ROUTE.withinBytes) this.#near.off('data', read);
-    };
-    this.#near.on('data', read);
-  }
-
-  #follow(socket: Socket): void {
-    // The servers find out why a connection broke; 'close' follows.
-    socket.on('error', () => undefined);
-    socket.once('close', () => {
-      this.#endTogether();
-    });
-  }
-
-  /** The end of a side travels like its bytes, so it is not seen through a cut. */
-  #endTogether(): void {
-    const far = this.#far;
-    if (this.#near.destroyed && this.#open.there) far?.destroy();
-    if (far?.destroyed === true && this.#open.back) this.#near.destroy();
-    if (!this.#near.destroyed || far?.destroyed === false) return;
-    this.#tap?.close(null);
-    this.#onEnd(this);
-  }
-}
-
-/**
- * Sends a reset if the socket still can. A half-closed socket refuses that, and its handle would
- * stay open forever, so the process could not end.
- */
-export function abort(socket: Socket): void {
-  if (socket.readyState === 'open') socket.resetAndDestroy();
-  else socket.destroy();
-}
-
-function turn(from: Socket, to: Duplex, isOpen: boolean): void {
-  if (isOpen) from.pipe(to);
-  else from.unpipe(to);
 }

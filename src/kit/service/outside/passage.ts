@@ -1,7 +1,7 @@
 /** One connection from a service to a dependency. It divides the bytes into exchanges. */
 import { connect, type Socket } from 'node:net';
 import { Transform } from 'node:stream';
-import { abort } from '../../../nats/servers/route-proxy.js';
+import { abort } from '../../../nats/servers/passage.js';
 import { timestamp } from '../clock.js';
 import type { ClientProcess } from '../proxy/client-process.js';
 import type { Unfinished } from '../proxy/in-hand.js';

@@ -4,11 +4,21 @@
  */
 import { sumOf } from '../../../base/collections.js';
 import { disposeAll } from '../../../io/closing.js';
-import { RouteProxy, type Way } from '../../../nats/servers/route-proxy.js';
+import type { Sockets, Way } from '../../../nats/servers/passage.js';
+import { RouteProxy } from '../../../nats/servers/route-proxy.js';
 import type { Testbed } from '../../../testbed/testbed.js';
 import type { User } from './admission.js';
 import type { ClientObserver } from './client-observer.js';
 import { Connection } from './connection.js';
+import type { TlsTerminator } from './tls-terminator.js';
+
+export interface ProxiedServers {
+  readonly bed: Testbed;
+  /** The user for clients without credentials; null: clients need their own. */
+  readonly user: User | null;
+  /** Null: any TLS passes unread. */
+  readonly tls: TlsTerminator | null;
+}
 
 interface Delay {
   readonly ms: number;
@@ -37,15 +47,16 @@ export class ClientProxies implements AsyncDisposable {
     this.#notices = notices;
   }
 
-  /** Clients without credentials connect as `user`. If that is null, they are not admitted. */
   static async open(
-    { bed, user }: { readonly bed: Testbed; readonly user: User | null },
+    { bed, user, tls }: ProxiedServers,
     observer: ClientObserver,
   ): Promise<ClientProxies> {
     const delays = new Set<Delay>();
     const delayMs = (): number => [...delays].reduce((most, { ms }) => Math.max(most, ms), 0);
     const proxies = new Map<string, RouteProxy>();
     const notices = new Map<string, () => boolean>();
+    const terminateTls =
+      tls && ((tcp: Sockets) => tls.terminate(tcp, () => observer.onLoginRefused()));
     for (const server of bed.servers.servers) {
       const own = new WeakSet<Connection>();
       let lameDuckPid: number | null = null;
@@ -57,7 +68,7 @@ export class ClientProxies implements AsyncDisposable {
         observer.onOpen(connection);
         return connection;
       };
-      proxies.set(server.name, await RouteProxy.open(portOf, openTap));
+      proxies.set(server.name, await RouteProxy.open(portOf, { openTap, terminateTls }));
       notices.set(server.name, () => {
         lameDuckPid = server.pid;
         return observer.connections.filter((each) => own.has(each) && each.giveNotice()).length > 0;

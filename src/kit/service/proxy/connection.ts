@@ -1,7 +1,7 @@
 /** One client connection through a proxy. It shows each message to an observer before it passes. */
 import { Transform } from 'node:stream';
 import { maxOf, setBounded } from '../../../base/collections.js';
-import type { Tap } from '../../../nats/servers/route-proxy.js';
+import type { Tap } from '../../../nats/servers/passage.js';
 import { matches } from '../../../verify/selection.js';
 import { admit, secretsIn, type User } from './admission.js';
 import { DelayLine } from './delay-line.js';
@@ -13,7 +13,7 @@ export interface ConnectionObserver {
   onQueueGroup(subject: string, group: string): void;
   onSecret(secret: string): void;
   onLoginRefused(): void;
-  /** The connection cannot be read, because it uses TLS. */
+  /** The connection cannot be read, because the proxy does not terminate its TLS. */
   onOpaque(): void;
   /** The client has sent something on such a connection. */
   onOpaqueSent(): void;
@@ -33,7 +33,7 @@ export class Connection implements Tap {
   readonly #observer: ConnectionObserver;
   readonly #user: User | null;
   readonly #sent = new FrameReader();
-  /** The latest INFO of its server; null: none has come, or the connection uses TLS. */
+  /** The latest INFO of its server; null: none has come, or the connection cannot be read. */
   #info: string | null = null;
   #hasNotice = false;
   /** Before that, a client takes no further INFO. */

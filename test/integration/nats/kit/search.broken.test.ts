@@ -71,9 +71,11 @@ function writeConfig(name: string, text: string): string {
   return join(folder, name);
 }
 
-function withTls(name: string) {
+/** @param isHidden  with a list of certificates, the proxies do not terminate TLS */
+function withTls(name: string, isHidden = true) {
   const [cert, key] = [resolve('test/fixtures/tls/cert.pem'), resolve('test/fixtures/tls/key.pem')];
-  const config = writeConfig(name, `tls { cert_file: "${cert}", key_file: "${key}" }`);
+  const pair = `{ cert_file: "${cert}", key_file: "${key}" }`;
+  const config = writeConfig(name, isHidden ? `tls { certs: [${pair}] }` : `tls ${pair}`);
   const natsOptions = { servers: 1, config, login: { tlsCa: cert } };
   return { natsOptions, CONNECT: JSON.stringify({ tls: { caFile: cert } }) };
 }
@@ -132,6 +134,14 @@ onServers('the search', () => {
           outcomeOfReport(
             await search(jobsComeFirst(''), { only: ['rollingRestart'], laterWork: 'optional' }),
           ),
+        'a worker uses TLS': async () => {
+          const { natsOptions, CONNECT } = withTls('correct.conf', false);
+          const only = ['killAfterAck', 'loseAck'] as const;
+          const report = await search(eachJobIsDone({ CONNECT }), { natsOptions, only });
+          expect(report.omitted).toEqual([]);
+          expect(report.notTested.join()).not.toContain('TLS');
+          return outcomeOfReport(report);
+        },
         'TLS hides some points': async () => {
           const { natsOptions, CONNECT } = withTls('tls.conf');
           const test = eachJobIsDone({ CONNECT });
@@ -158,6 +168,13 @@ onServers('the search', () => {
             return test(context);
           }, onOneServer());
           await expect(pinned).rejects.toMatchObject({ name: 'AssertionError' });
+          return outcomeOfReport(report);
+        },
+        'a publish is retried without an id, through TLS': async () => {
+          const { natsOptions, CONNECT } = withTls('broken.conf', false);
+          const test = eachJobHasOneResult({ MODE: 'publishes without an id', CONNECT });
+          const report = await search(test, { natsOptions, only: ['losePublishAck'] });
+          expect(report.failure?.pin).toContain('losePublishAck');
           return outcomeOfReport(report);
         },
         'a redelivery is skipped, because a later job has overtaken it': async () => {
@@ -268,7 +285,7 @@ onServers('the search', () => {
       expect(readdirSync(outDir).filter(leaks)).toEqual([]);
     });
 
-    it('with TLS, settled() waits for a service that goes on sending, but not for ever', async () => {
+    it('with hidden frames, settled() waits for a service that goes on sending, but not for ever', async () => {
       const { natsOptions, CONNECT } = withTls('sending.conf');
       await withNats(
         async ({ nats }) => {
@@ -283,7 +300,7 @@ onServers('the search', () => {
       );
     });
 
-    it('with TLS, a service that starts late meets a rolling restart too', async () => {
+    it('with hidden frames, a service that starts late meets a rolling restart too', async () => {
       const { natsOptions, CONNECT } = withTls('late.conf');
       // TLS prevents early redeliveries.
       const env = { CONNECT, CONSUMER: JSON.stringify({ ack_wait: 2e9 }) };

@@ -346,13 +346,14 @@ describe('nats: the buckets of a service', () => {
   });
 });
 
-describe('nats: servers with a configuration of the user', () => {
+describe.each(['terminated', 'unread'])('nats: a configuration of the user, TLS %s', (mode) => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-config-'));
   const config = join(folder, 'nats.conf');
   const account = '{ jetstream: enabled, users: [{ user: shop, password: "of the shop" }] }';
   const [cert, key] = ['cert', 'key'].map((name) => resolve(`test/fixtures/tls/${name}.pem`));
   // The certificate is its own authority, and that of the clients.
-  const tls = `{ cert_file: "${cert}", key_file: "${key}", ca_file: "${cert}", verify: true }`;
+  const pair = `cert_file: "${cert}", key_file: "${key}"`;
+  const tls = `{ ${mode === 'unread' ? `certs: [{ ${pair} }]` : pair}, ca_file: "${cert}", verify: true }`;
   writeFileSync(config, `accounts { SHOP: ${account} }\nmax_payload: 2048\ntls ${tls}\n`);
   afterAll(() => rmSync(folder, { recursive: true }));
   const files = { tlsCa: cert!, tlsCert: cert!, tlsKey: key! };
