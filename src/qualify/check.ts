@@ -19,7 +19,7 @@ import {
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
-import { periodsOn, writesMarkers } from './limits.js';
+import { appliedFromMs, periodsOn, writesMarkers, type LimitPeriod } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 import { unknownEntries, type Clues } from './unknown-entries.js';
 
@@ -144,34 +144,34 @@ function withoutGaps({ periods, watched, damaged }: Expectation): string[] {
  */
 function withCopiedMarkers(expectation: Expectation, entries: readonly Placed[]): History {
   const { origin, periods, markers, releasedMs } = expectation;
-  const kept = minOf(
-    periods.map(({ facts }) =>
-      facts.config['allow_rollup_hdrs'] === true ? 0 : facts.maxPerSubject || Infinity,
-    ),
-  );
-  if (origin?.hasMarkers !== true || kept === Infinity) return expectation;
+  const replacing = periods.filter((period) => roomForMarkers(period) < Infinity);
+  if (origin?.hasMarkers !== true || replacing.length === 0) return expectation;
   const subjectIn = ({ seq, subject }: Placed): string | null =>
     subject ?? markers?.get(seq)?.subject ?? null;
   /** Both by subject, and under null for any. */
   const [counts, nextMs] = [countsBy(entries, subjectIn), new Map<string | null, number>()];
-  /** By sequence: the earliest time of a marker that can replace it. */
-  const followedMs = new Map<number, number>();
+  /** By sequence: the earliest time at which a marker can have replaced it. */
+  const replacedMs = new Map<number, number>();
   for (const entry of entries.toReversed()) {
     const { seq, subject, message, sentMs } = entry;
     const subjects = [...new Set([null, subject])];
-    const isFull = message === null || sumOf(subjects, (each) => counts.get(each) ?? 0) > kept;
-    const times = subjects.flatMap((each) => nextMs.get(each) ?? []);
-    if (isFull && times.length > 0) followedMs.set(seq, minOf(times));
+    const count = message === null ? Infinity : sumOf(subjects, (each) => counts.get(each) ?? 0);
+    const followedMs = minOf(subjects.flatMap((each) => nextMs.get(each) ?? []));
+    const dueMs = Math.max(origin.removedMs(seq), followedMs);
+    const full = replacing.filter((period) => count > roomForMarkers(period));
+    replacedMs.set(seq, minOf(full.map((period) => appliedFromMs(period, dueMs))));
     if (message === null) nextMs.set(subjectIn(entry), sentMs);
   }
   return {
     ...expectation,
     releasedMs: (seq, message) =>
-      Math.min(
-        releasedMs(seq, message),
-        Math.max(origin.removedMs(seq), followedMs.get(seq) ?? Infinity),
-      ),
+      Math.min(releasedMs(seq, message), replacedMs.get(seq) ?? Infinity),
   };
+}
+
+/** How many entries a subject can have before a marker replaces one. */
+function roomForMarkers({ facts }: LimitPeriod): number {
+  return facts.config['allow_rollup_hdrs'] === true ? 0 : facts.maxPerSubject || Infinity;
 }
 
 /** Returns whether a marker can have come right after a message, on its subject. One that was not read can be on any. */

@@ -34,11 +34,17 @@ type Limits = Pick<StreamFacts, 'maxMessages' | 'maxBytes'>;
 
 const EMPTY: Report = { first: 0, last: 0, messages: 0 };
 
-/** In order. @param entries  in rising order of sequence */
+/**
+ * In order.
+ *
+ * @param entries  in rising order of sequence
+ * @param sinceMs  before that, the limits were not in force
+ */
 export function fullRanges(
   entries: readonly Weighed[],
   limits: Limits,
   sightings: Sightings,
+  sinceMs: number,
 ): FullRange[] {
   if ([...sightings.values()].every(({ length }) => length === 0))
     return [{ first: 0, last: Infinity, from: 0, reach: Infinity }];
@@ -60,7 +66,7 @@ export function fullRanges(
       seen.last + maxMessages - messages + 1,
       seqs[Math.max(0, countBelow(sums, fullAt + 1) - 1)] ?? Infinity,
     );
-    if (first === Infinity || first > last) return [];
+    if (first === Infinity || first > last || untilMs < sinceMs) return [];
     const from = countBelow(seqs, messages === 0 ? seen.last + 1 : seen.first);
     if (last === Infinity || !staysAny) return [{ first, last, from, reach: Infinity }];
     const excess = {

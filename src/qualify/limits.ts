@@ -137,7 +137,9 @@ export function removalsOf(
         note(way, at, sentMs + facts.maxAgeMs - CLOCK_SLACK_MS);
     }
     const pushes = pushedFromStream(entries, facts, perSubject, staysInOrder, goneBefore);
-    const ranges = discardsOld(facts) ? fullRanges(weighed, facts, sightings) : [];
+    const ranges = discardsOld(facts)
+      ? fullRanges(weighed, facts, sightings, period.fromMs - CLOCK_SLACK_MS)
+      : [];
     for (const [at, by] of whenFull(pushes, entries, ranges))
       note('asOldestMs', at, arrivalsMs[by]!);
     // Such a stream refuses the new message. It only removes what came under a higher limit.

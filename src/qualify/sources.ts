@@ -30,7 +30,7 @@ export interface SourcesExpectation extends Pick<Watched, 'sightings' | 'strays'
   readonly sources: readonly Source[];
   readonly periods: readonly LimitPeriod[];
   readonly subjectOf: (message: Published) => string | null;
-  /** Whether it or a source writes delete markers, which take sequences and leave holes. */
+  /** Whether it or a source can have written delete markers, which take sequences and leave holes. */
   readonly hasMarkers: boolean;
   /** Those that were read, by sequence. */
   readonly markers?: ReadonlyMap<number, { readonly subject: string }>;

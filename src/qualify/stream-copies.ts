@@ -176,7 +176,7 @@ export class StreamCopies {
   }
 
   #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
-    const { ledger, subjectOf, releasedMs, goneMs, markers, watch: watched } = stream;
+    const { ledger, subjectOf, releasedMs, goneMs, knownMarkers: markers, watch: watched } = stream;
     const { passedUntilMs, overMs, isVoid, damaged } = this.#options.disturbances;
     const periods = stream.periods(Date.now());
     const markersUntilMs = markerEndsMs(stream);
@@ -197,7 +197,7 @@ export class StreamCopies {
   }
 
   #checkSources(copies: readonly Copy[]): Checked {
-    const { origins, subjectOf, watch, hasMarkers, markers } = this.#stream;
+    const { origins, subjectOf, watch, mayHoldMarkers, markers } = this.#stream;
     const sources = origins.map((origin) => {
       const { found, removedMs } = checkCopies(this.#expectationOf(origin, null), []);
       return { name: origin.name, selected: this.selectedOf(origin), found, removedMs };
@@ -210,7 +210,7 @@ export class StreamCopies {
         subjectOf,
         sightings: watch.sightings,
         strays: watch.strays,
-        hasMarkers,
+        hasMarkers: mayHoldMarkers,
         markers,
         mayCopyAgain: this.#stream.mayCopyAgain && this.#options.disturbances.isUpset(0, Infinity),
         dueMs: this.#recovery.beganMs,

@@ -234,6 +234,23 @@ export class TestedStream {
     );
   }
 
+  /** The markers that were read, for a mirror also in its origin. */
+  get knownMarkers(): Map<number, Pick<Marker, 'subject' | 'bytes'>> {
+    const copied = [...(this.origin?.markers.keys() ?? [])].flatMap((seq) => {
+      const subject = this.#mirroredMarker(seq)?.subject;
+      return subject === undefined ? [] : [[seq, { subject }] as const];
+    });
+    return new Map([...copied, ...this.markers]);
+  }
+
+  /** For a mirror: the marker that was read in its origin, with its subject here. */
+  #mirroredMarker(seq: number): Marker | undefined {
+    const marker = hasSources(this.config) ? undefined : this.origin?.markers.get(seq);
+    const [selection] = this.#selections;
+    if (marker === undefined || !selection!.selects(marker.subject)) return undefined;
+    return { ...marker, subject: selection!.rewritten(marker.subject) };
+  }
+
   /** Whether it writes delete markers itself. */
   get ownsMarkers(): boolean {
     return this.periods(0).some(writesMarkers);
@@ -364,6 +381,8 @@ export class TestedStream {
       const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
       const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
       // A crash may give its sequence to another.
+      const mirrored = this.#mirroredMarker(seq);
+      if (mirrored?.storedMs === storedMs && mirrored.subject !== subject) return null;
       const readMs = known?.storedMs === storedMs ? known.readMs! : Date.now();
       const bytes = bytesAsRead(found);
       this.markers.set(seq, { subject, storedMs, isFromSource, bytes, readMs });

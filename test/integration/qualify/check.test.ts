@@ -994,3 +994,34 @@ it.each([
   const markers = new Map([[2, { subject: 'b', ...size }]]);
   expect(symptomsOf(check(publish(1), [[]], { periods, markers, reached: 2 }))).toEqual(symptoms);
 });
+
+it.each([
+  [100, ['lost']],
+  [900, []],
+])('a mirror allows rollups for %i ms, and a marker follows at 500 ms: %j', (untilMs, symptoms) => {
+  const published = publish(3, (seq) => (seq === 1 ? 'a' : 'b')).toSpliced(1, 1);
+  const markers = period({ max_age: 0.5e9, subject_delete_marker_ttl: 1e9 });
+  const checked = check(published, [[[3, published[1]!]]], {
+    origin: check(published, [[]], { periods: [markers] }),
+    periods: [period({ allow_rollup_hdrs: true }, untilMs), { ...period({}), fromMs: untilMs }],
+    watched: { ...seen(), held: new Set([1]) },
+  });
+  expect(symptomsOf(checked)).toEqual(symptoms);
+});
+
+it.each([
+  [10, []],
+  [20, ['lost']],
+])('a stream is compacted at 10 s, and gets max_msgs at %i s: %j', (second, symptoms) => {
+  const published = publish(8, (seq) => (seq === 1 ? 'a' : 'b'));
+  const compacting = { max_msgs_per_subject: 1 };
+  const checked = check(published, [holding(published, [8])], {
+    periods: [
+      period({}, 10 * SECOND),
+      { ...period(compacting, second * SECOND), fromMs: 10 * SECOND },
+      { ...period({ ...compacting, max_msgs: 5 }), fromMs: second * SECOND },
+    ],
+    watched: seen([9, 1, 8], [11, 1, 8, 2], [12, 1, 8, 2], [21, 8, 8], [22, 8, 8]),
+  });
+  expect(symptomsOf(checked)).toEqual(symptoms);
+});

@@ -1235,3 +1235,18 @@ it.each([
   stream.watch.sightings.set('n1', [{ atMs: 0, first: 1, last: messages, messages }]);
   expect(new Room(stream).mayBeStuck).toBe(may);
 });
+
+it('a mirror knows the markers of its origin, and has to keep their subjects', async () => {
+  const { stream: origin } = await afterFaults({
+    subjects: ['a', 'b'],
+    subject_delete_marker_ttl: 1e9,
+  });
+  const { stream } = await afterFaults({ mirror: { name: 'S' } }, {}, { origin });
+  for (const subject of ['a', 'b']) origin.ledger.add(subject, 16, 0);
+  const headers = [['Nats-Marker-Reason', 'MaxAge']] as const;
+  const marker = { seq: 3, subject: 'a', timestamp: 0n, payload: new Uint8Array(), headers };
+  origin.identify(marker);
+  expect([...stream.knownMarkers]).toEqual([[3, { subject: 'a' }]]);
+  expect(stream.identify({ ...marker, subject: 'b' })).toBeNull();
+  expect(stream.identify(marker)).toBeUndefined();
+});
