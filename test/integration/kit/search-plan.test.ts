@@ -20,7 +20,7 @@ import {
 import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
 import type { Trial } from '../../../src/kit/service/search/report.js';
-import { sourcesMet } from '../../../src/kit/service/search/late-sources.js';
+import { connectionsMet, sourcesMet } from '../../../src/kit/service/search/late-sources.js';
 import { missedConsumers } from '../../../src/kit/service/search/missed-consumers.js';
 import { goalsWith } from '../../../src/kit/service/search/goal.js';
 import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js';
@@ -1660,3 +1660,51 @@ it.each<ServiceFault>(['partition', 'serverRestart', 'rollingRestart'])(
     expect(pointsOf(baselineOf(messages, { steps }), fault)[0]).toMatchObject({ nth: 2 });
   },
 );
+
+describe('a partition', () => {
+  /** One message after the other, which ends in an ack, a nak or a term by its letter. */
+  const ending = (letters: string): Handled[] =>
+    Array.from(letters, (letter, at) => ({
+      subject: 'in.a',
+      receivedMs: 10 * at,
+      ackedMs: 10 * at + 5,
+      ...(letter !== 'a' && { end: letter === 'n' ? 'nak' : 'term' }),
+    }));
+
+  it.each([
+    ['aa', 1],
+    ['aaa', 2],
+    ['aataaaaaa', 2],
+    ['annaaaaaa', 4],
+    ['tttttataa', 8],
+    ['tttttttaa', 8],
+  ])('meets the usual path, if possible not its first message: %s at %i', (letters, nth) => {
+    const baseline = baselineOf(ending(letters));
+    expect(pointsOf(baseline, 'partition')).toMatchObject([{ nth }]);
+    expect(sourcesLeftOut(baseline)).toEqual([]);
+  });
+
+  it('is named if it meets only another path, or another port', () => {
+    expect(sourcesLeftOut(baselineOf(ending('ttta')))).toEqual([
+      'a partition during the work on IN',
+    ]);
+    const messages = ending('aaaa');
+    const steps = stepsOf(messages).map((step) => ({ ...step, door: step.seq === 3 ? 2 : 1 }));
+    expect(sourcesLeftOut(baselineOf(messages, { steps }))[0]).toContain('on its HTTP port 2');
+  });
+
+  it('stores a message that the service takes while its consumer is gone', () => {
+    const baseline = baselineOf(ending('aaataaaaa'), {
+      expiriesMs: new Map([['IN.books', 5_000]]),
+    });
+    expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 5 });
+  });
+
+  it('is named if it comes before a connection opens', () => {
+    const baseline = baselineOf(ending('aa'), { connections: 2 });
+    const point = pointsOf(baseline, 'partition')[0]!;
+    const texts = ['a partition after shop has opened its 2 connections'];
+    expect(connectionsMet(point, baseline, 1)).toEqual({ tested: [], notTested: texts });
+    expect(connectionsMet(point, baseline, 2)).toEqual({ tested: texts, notTested: [] });
+  });
+});

@@ -26,6 +26,8 @@ export interface KnownService {
   readonly instances: number;
   /** Whether an instance never connected through its proxies. */
   readonly isUnconnected: boolean;
+  /** The most connections to NATS that an instance had at the end. */
+  readonly connections?: number;
   readonly hasSiblings: boolean;
   /** Whether it runs in a thread. */
   readonly isFunction?: boolean;
@@ -132,6 +134,7 @@ export async function observeBaseline(
       ),
       instances: own.length,
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
+      connections: maxOf(observers.map(({ connections }) => connections.length)),
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
       isLate:

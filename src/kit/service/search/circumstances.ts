@@ -24,6 +24,8 @@ export class Circumstances {
   readonly inShutdown: Step[] = [];
   /** The messages that services received between a lame-duck notice and the stop of that server. */
   afterNotice: readonly Step[] = [];
+  /** How many connections to NATS the instance had when the fault began. */
+  connections = 0;
   /** When the fault began; Infinity: it has not. */
   beganMs = Infinity;
   /** The messages in hand that have had no step since. */
@@ -47,7 +49,8 @@ export class Circumstances {
 
   /** @param passing  the frame that is about to pass; null: none */
   begin({ name, proxies }: Service, passing: Step | null, isShutdown: boolean): void {
-    const { process } = proxies.observer;
+    const { process, connections } = proxies.observer;
+    this.connections = connections.length;
     if (isShutdown)
       this.#isInShutdown = ({ service, kind }) =>
         service === name && INPUTS.includes(kind) && !process.isEnded;

@@ -4,6 +4,7 @@
  */
 import { attemptKey } from '../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
+import { isTurnedDown } from './paths.js';
 import { groupBy, siteText, sitesIn, type KnownStream, type Source } from './sites.js';
 
 /** One for a point, and one to follow it. */
@@ -13,7 +14,7 @@ interface Kind {
   readonly where: Source;
   /** The keys of equal messages, in order. */
   readonly equals: readonly string[][];
-  /** Whether enough of its messages have no equal. */
+  /** Whether enough of its messages have no equal, and are not turned down. */
   readonly hasSingles: boolean;
 }
 
@@ -45,6 +46,7 @@ export function repairedKinds(
 }
 
 function kindsWithDuplicates(steps: readonly TimedStep[], streams: readonly KnownStream[]): Kind[] {
+  const turnedDown = new Set(steps.filter(isTurnedDown).map(attemptKey));
   return sitesIn(inputsIn(steps), streams).flatMap(({ where, steps: own }) => {
     const all = Array.from(groupBy(own, contentOf).values(), (each) => [
       ...new Set(each.map(attemptKey)),
@@ -52,7 +54,8 @@ function kindsWithDuplicates(steps: readonly TimedStep[], streams: readonly Know
     const equals = all.filter(({ length }) => length > 1);
     // If all are equal, their content is not what tells them apart.
     if (equals.length === 0 || all.length === 1) return [];
-    return { where, equals, hasSingles: all.length - equals.length >= SINGLES_MIN };
+    const singles = all.filter((keys) => keys.length === 1 && !turnedDown.has(keys[0]!));
+    return { where, equals, hasSingles: singles.length >= SINGLES_MIN };
   });
 }
 

@@ -5,7 +5,7 @@ import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
 import type { Goal, Point, PointFinder } from './goal.js';
-import { pathsOf } from './paths.js';
+import { isTurnedDown, pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn, sitesIn, sourcesIn } from './sites.js';
 import { clientsIn, workPoint } from './work-points.js';
@@ -148,6 +148,7 @@ export const forAnExpiry: Choice = (early, service, baseline, options) => {
     expiring.includes(`${stream!}.${consumer!}`),
   );
   const sources = sourcesIn(own.length > 0 ? own : deliveries, baseline.streams);
+  const unusual = unusualNumbers(baseline);
   const holds = sources.map(({ steps }) => {
     const begun = begunWith(steps[0]!, early.nth, service, baseline);
     const spare = steps
@@ -155,7 +156,8 @@ export const forAnExpiry: Choice = (early, service, baseline, options) => {
       .filter((number) => number > early.nth && number < baseline.sentByTest);
     // Its first message may be what creates the consumer.
     const later = spare.filter((number) => number > begun);
-    const next = minOf(later.length > 0 ? later : spare);
+    const usual = later.filter((number) => !unusual.has(number));
+    const next = minOf([usual, later].find(({ length }) => length > 0) ?? spare);
     if (next < Infinity) return next;
     return begun < baseline.sentByTest ? Math.max(begun, early.nth) + 1 : early.nth + 1;
   });
@@ -266,8 +268,7 @@ export function idleBefore(
 
 /** The test's messages that have a duplicate, or that a service rejects or gives up. */
 export function unusualNumbers({ services, sends }: Baseline): Set<number | undefined> {
-  const isUnusual = ({ among, rejection, kind }: Step): boolean =>
-    among !== undefined || rejection !== undefined || kind === 'term';
+  const isUnusual = (step: Step): boolean => step.among !== undefined || isTurnedDown(step);
   return new Set(
     services.flatMap(({ steps }) => steps.filter(isUnusual)).map(numbersOf(services, sends)),
   );

@@ -10,6 +10,8 @@ import { numbersOf } from './sends.js';
 import { isAt, isDurableIn, siteOf, sitesIn, siteText, sourcesIn, type Site } from './sites.js';
 import { workPoint } from './work-points.js';
 
+type Met = Required<Pick<Proof, 'tested' | 'notTested'>>;
+
 /** @param variants  what the added points of a service differ in */
 export function alsoAfterEachSource(
   find: PointFinder,
@@ -84,7 +86,7 @@ export function sourcesMet(
   { fault, service }: FaultPoint,
   baseline: Pick<Baseline, 'services' | 'sends' | 'streams'>,
   before: readonly Step[],
-): Required<Pick<Proof, 'tested' | 'notTested'>> {
+): Met {
   const met = { tested: [] as string[], notTested: [] as string[] };
   const { services, streams } = baseline;
   const note = (hasBegun: boolean, what: string): void =>
@@ -106,4 +108,15 @@ export function sourcesMet(
       note(written.has(site), `${name} has written to ${siteText(site.where)}`);
   }
   return met;
+}
+
+/** The same for a partition, and the connections that a handler opens. */
+export function connectionsMet(
+  { service }: FaultPoint,
+  { services }: Pick<Baseline, 'services'>,
+  open: number,
+): Met {
+  const all = services.find(({ name }) => name === service)?.connections ?? 0;
+  const texts = all > 1 ? [`a partition after ${service!} has opened its ${all} connections`] : [];
+  return open < all ? { tested: [], notTested: texts } : { tested: texts, notTested: [] };
 }

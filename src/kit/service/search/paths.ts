@@ -32,7 +32,7 @@ const ENDINGS: Readonly<Partial<Record<StepKind, string>>> = {
  * @param site  of messages that a service has received
  */
 export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Path[] {
-  const ends = new Map(steps.flatMap((step) => (step.handling ? [[deliveryKey(step), step]] : [])));
+  const ends = endsIn(steps);
   const latest = new Map(site.steps.map((step) => [messageKey(step), step]));
   const isUnanswered = (step: Step): boolean => {
     const last = latest.get(messageKey(step))!;
@@ -61,6 +61,16 @@ export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Pat
       };
     })
     .sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** The steps that finish a message, by `deliveryKey`. */
+export function endsIn(steps: readonly TimedStep[]): Map<string, TimedStep> {
+  return new Map(steps.flatMap((step) => (step.handling ? [[deliveryKey(step), step]] : [])));
+}
+
+/** Whether the service rejects the message of this step or gives it up, so that its loss may not show. */
+export function isTurnedDown({ kind, rejection }: Step): boolean {
+  return kind === 'term' || rejection !== undefined;
 }
 
 /** The replies that follow the first one to the same request. Other code sends the last of them. */

@@ -15,7 +15,7 @@ import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
 import { missed, type Proof } from './injection.js';
-import { sourcesMet } from './late-sources.js';
+import { connectionsMet, sourcesMet } from './late-sources.js';
 import { deliveryName, newInputsIn } from './paths.js';
 import type { Progress } from './progress.js';
 import type { Trial } from './report.js';
@@ -193,11 +193,16 @@ function proofOf(
     const struck =
       step !== null && (step.consumer ?? step.door) !== undefined ? [step] : circumstances.inHand;
     const before = parts.traffic.steps.filter(({ atMs }) => atMs <= circumstances.beganMs);
-    const met = hits === 'server' ? sourcesMet(point, expected, before) : null;
-    const tested = [...(proof.tested ?? []), ...(met?.tested ?? [])];
+    const met = [
+      ...(hits === 'server' ? [sourcesMet(point, expected, before)] : []),
+      ...(point.fault === 'partition'
+        ? [connectionsMet(point, expected, circumstances.connections)]
+        : []),
+    ];
+    const tested = [...(proof.tested ?? []), ...met.flatMap((each) => each.tested)];
     const notTested = [
       ...proof.notTested,
-      ...(met?.notTested ?? []),
+      ...met.flatMap((each) => each.notTested),
       ...unseen,
       ...missedConsumers(point, expected, proof, setup.arm),
     ];

@@ -1,13 +1,13 @@
 /** The points of outages: during the work of a service, while it is idle, and before any work. */
 import { listed } from '../../../base/text.js';
 import { matches } from '../../../verify/selection.js';
-import { inputsIn, type Step } from '../proxy/traffic.js';
+import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
 import { absent, placeIn, type Absence, type Goal, type Point, type PointFinder } from './goal.js';
-import { deliveryKey } from './paths.js';
-import { siteText, sitesIn, sourcesIn, type KnownStream, type Source } from './sites.js';
+import { deliveryKey, endsIn, pathsOf, pathSuffix, portSuffix } from './paths.js';
+import { partsOf, siteText, sitesIn, sourcesIn, type KnownStream, type Site } from './sites.js';
 
 /** Each costs a long outage. */
 const SOURCES_MAX = 3;
@@ -23,7 +23,7 @@ export const duringEachSource: PointFinder = (setting) => {
     const atWork = sourcePoints(service, baseline);
     const ready = { service: service.name, at: 'ready', nth: service.instances } as const;
     return [
-      ...(atWork.length > 1 ? atWork.slice(0, SOURCES_MAX) : workPoint(service, baseline)),
+      ...(atWork.length > 0 ? atWork.slice(0, SOURCES_MAX) : workPoint(service, baseline)),
       ...(sitesIn(inputs, baseline.streams).length > 1 ? [ready] : []),
     ];
   });
@@ -33,36 +33,43 @@ export const duringEachSource: PointFinder = (setting) => {
 /** The consumers, subscriptions and kinds of message whose work meets no partition, in words. */
 export function sourcesLeftOut(baseline: Baseline): string[] {
   const left = clientsIn(baseline).flatMap((service) => [
-    ...sourcePoints(service, baseline).slice(SOURCES_MAX),
+    ...sourcePoints(service, baseline).slice(SOURCES_MAX).map(siteText),
     ...otherKinds(service, baseline),
   ]);
-  return left.length === 0 ? [] : [`a partition during the work on ${listed(left.map(siteText))}`];
+  return left.length === 0 ? [] : [`a partition during the work on ${listed(left)}`];
 }
 
-/** The point of a source meets only one of its kinds. If several are in hand, it is not known which. */
-function otherKinds({ steps }: KnownService, { streams }: Baseline): Source[] {
+/** The point of a source meets only one of its kinds and ports. If several are in hand, it is not known which. */
+function otherKinds({ steps }: KnownService, { streams }: Baseline): string[] {
   const inputs = inputsIn(steps);
-  const endsMs = new Map(
-    steps.flatMap((step) => (step.handling ? [[deliveryKey(step), step.atMs]] : [])),
-  );
+  const ends = endsIn(steps);
   const inHand = sourcesIn(inputs, streams).map(({ steps: own }) => {
-    const received = own.slice(0, earlyPlaceIn(own));
+    const received = own.slice(0, partitionPlaceIn(own, steps));
     return received.filter(
-      (step) => (endsMs.get(deliveryKey(step)) ?? Infinity) >= received.at(-1)!.atMs,
+      (step) => (ends.get(deliveryKey(step))?.atMs ?? Infinity) >= received.at(-1)!.atMs,
     );
   });
+  const isMet = (site: Site<TimedStep>): boolean => {
+    const usual = pathsOf(site, steps)[0]!.steps;
+    return inHand.some(
+      (all) => usual.includes(all.at(-1)!) && all.every((step) => site.steps.includes(step)),
+    );
+  };
   return sitesIn(inputs, streams)
-    .filter(({ steps: own }) => !inHand.some((all) => all.every((step) => own.includes(step))))
-    .map(({ where }) => where);
+    .flatMap((site) => partsOf(site, portSuffix))
+    .filter((site) => !isMet(site))
+    .map(({ where, steps: [first] }) => `${siteText(where)}${portSuffix(first!)}`);
 }
 
 /** Each stream and subscription comes before the second consumer of any stream. */
 function sourcePoints({ name: service, steps }: KnownService, { streams }: Baseline): Point[] {
-  const points = sourcesIn(inputsIn(steps), streams).map(({ where, steps: own }) => ({
-    service,
-    ...where,
-    nth: earlyPlaceIn(own),
-  }));
+  const points = sourcesIn(inputsIn(steps), streams).map(
+    ({ where, steps: own }, _, { length }) => ({
+      service,
+      ...(length > 1 && where),
+      nth: partitionPlaceIn(own, steps),
+    }),
+  );
   const rankOf = (point: Point): number =>
     point.stream === undefined
       ? 0
@@ -158,16 +165,21 @@ function duringEachConsumer(baseline: Baseline): Goal[] {
   const { streams } = baseline;
   const sources = clientsIn(baseline).flatMap(({ name: service, steps }) => {
     const inputs = inputsIn(steps);
-    return sourcesIn(inputs, streams).map((source) => ({ ...source, service, inputs }));
+    return sourcesIn(inputs, streams).map((source) => ({
+      ...source,
+      service,
+      inputs,
+      place: earlyPlaceIn(source.steps, steps),
+    }));
   });
   if (sources.length < 2) return [];
   const replicated = streams.flatMap((each) => (each.hasReplicatedConsumer ? each.name : []));
   return sources
     .filter(({ source }) => replicated.includes(source.stream ?? ''))
-    .map(({ source, steps, service, inputs }) => {
+    .map(({ source, steps, service, inputs, place }) => {
       // The stream of a step-down is its target, and does not narrow its trigger.
       const counted = inputs.filter(({ consumer }) => consumer === (source.consumer ?? consumer));
-      const nth = counted.indexOf(steps[earlyPlaceIn(steps) - 1]!) + 1;
+      const nth = counted.indexOf(steps[place - 1]!) + 1;
       return { points: [{ service, ...source, nth }] };
     });
 }
@@ -198,7 +210,7 @@ export function workPoint(
 ): Point[] {
   const stepsAt = (at: FaultTrigger): Step[] => steps.filter((step) => isTriggeredBy(at, step));
   const [inputs, publishes] = [stepsAt('receive'), stepsAt('publish')];
-  if (inputs.length > 0) return [{ service, nth: earlyPlaceIn(inputs) }];
+  if (inputs.length > 0) return [{ service, nth: earlyPlaceIn(inputs, steps) }];
   if (publishes.length > 0) return [{ service, at: 'publish', nth: placeIn(publishes.length, 0) }];
   const { isOpaque, sentByTest } = baseline;
   return isOpaque && !isUnconnected && sentByTest > 0
@@ -206,17 +218,30 @@ export function workPoint(
     : [];
 }
 
-/** Of one whose loss would show, unlike that of a duplicate or a rejected one. Most of the others have to follow. */
-function earlyPlaceIn(inputs: readonly Step[]): number {
-  const planned = placeIn(inputs.length, 0);
-  const usual = inputs.flatMap(({ among, rejection }, at) =>
-    (among ?? rejection) === undefined ? at + 1 : [],
+/** Of the inputs on the usual path. The loss of a duplicate or of a rejected one would not show. */
+function usualPlacesIn(inputs: readonly Step[], steps: readonly TimedStep[]): number[] {
+  const ends = endsIn(steps);
+  return inputs.flatMap((step, at) =>
+    pathSuffix(ends.get(deliveryKey(step)) ?? step) === '' ? at + 1 : [],
   );
+}
+
+/** Most of the others have to follow. */
+function earlyPlaceIn(inputs: readonly Step[], steps: readonly TimedStep[]): number {
+  const planned = placeIn(inputs.length, 0);
+  const usual = usualPlacesIn(inputs, steps);
   return (
     usual.findLast((place) => place <= planned) ??
     usual.find((place) => place <= inputs.length / 2) ??
     planned
   );
+}
+
+/** Only one has to follow. If possible it is not the first, whose handler may open a connection. */
+function partitionPlaceIn(inputs: readonly Step[], steps: readonly TimedStep[]): number {
+  const early = earlyPlaceIn(inputs, steps);
+  const usual = usualPlacesIn(inputs, steps).filter((place) => place < inputs.length);
+  return usual.slice(1).find((place) => place >= early) ?? usual[0] ?? early;
 }
 
 export function noWork({ isOpaque, services }: Baseline): Absence {

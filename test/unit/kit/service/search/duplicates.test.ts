@@ -71,3 +71,10 @@ it('no drawn message of the usual path has a duplicate, unless a pass says so', 
     );
   }
 });
+
+it('rejected messages do not stand for those without a duplicate', () => {
+  const steps = handle('aabc').map((step) =>
+    step.seq! > 2 && step.kind === 'ack' ? { ...step, rejection: 'invalid' as const } : step,
+  );
+  expect(repairedKinds(steps, [])).toHaveLength(1);
+});

@@ -49,7 +49,11 @@ it('names what the process received in its shutdown, but not what the next one d
     circumstances.add({ ...step, atMs: 0, isLost: false });
   };
   receive('api', 1);
-  circumstances.begin({ name: 'api', proxies: { observer: { process } } } as never, null, true);
+  circumstances.begin(
+    { name: 'api', proxies: { observer: { process, connections: [] } } } as never,
+    null,
+    true,
+  );
   receive('api', 2);
   receive('other', 3);
   process.isEnded = true;
@@ -68,7 +72,11 @@ it('names what it had in hand, and acknowledged without another delivery', () =>
   const stepOf = (kind: 'delivery' | 'ack', seq: number) =>
     ({ service: 'api', kind, label: `seq ${seq}`, subject: '', stream: 'S', seq }) as const;
   const process = { inHand: { steps: [stepOf('delivery', 1), stepOf('delivery', 2)] } };
-  circumstances.begin({ name: 'api', proxies: { observer: { process } } } as never, null, false);
+  circumstances.begin(
+    { name: 'api', proxies: { observer: { process, connections: [] } } } as never,
+    null,
+    false,
+  );
   for (const step of [stepOf('ack', 1), stepOf('delivery', 2), stepOf('ack', 2), stepOf('ack', 3)])
     circumstances.add({ ...step, atMs: 0, isLost: false });
   const run = {
