@@ -3,12 +3,13 @@
  * replica under its sequence, unless a limit or a client can have removed it. An unanswered message
  * may be stored, but then on all replicas and only once.
  */
-import { countsBy, getOrInsert, minOf, sumOf } from '../base/collections.js';
+import { getOrInsert } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { numberOf } from '../base/json.js';
 import { counted, duration, grouped, groupedRange } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
 import { retentionOf } from './config.js';
+import { withCopiedMarkers } from './copied-markers.js';
 import {
   Differences,
   MESSAGES,
@@ -19,7 +20,7 @@ import {
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
-import { appliedFromMs, periodsOn, writesMarkers, type LimitPeriod } from './limits.js';
+import { periodsOn, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 import { unknownEntries, type Clues } from './unknown-entries.js';
 
@@ -136,42 +137,6 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
 function withoutGaps({ periods, watched, damaged }: Expectation): string[] {
   if (periods.some(({ facts }) => retentionOf(facts.config) === 'interest')) return [];
   return [...watched.sightings.keys()].filter((server) => damaged?.has(server) !== true);
-}
-
-/**
- * A marker is a rollup, and counts toward the limit of its subject. So in a mirror it can replace what
- * the origin has removed. One that was not read can be on any subject.
- */
-function withCopiedMarkers(expectation: Expectation, entries: readonly Placed[]): History {
-  const { origin, periods, markers, releasedMs } = expectation;
-  const replacing = periods.filter((period) => roomForMarkers(period) < Infinity);
-  if (origin?.hasMarkers !== true || replacing.length === 0) return expectation;
-  const subjectIn = ({ seq, subject }: Placed): string | null =>
-    subject ?? markers?.get(seq)?.subject ?? null;
-  /** Both by subject, and under null for any. */
-  const [counts, nextMs] = [countsBy(entries, subjectIn), new Map<string | null, number>()];
-  /** By sequence: the earliest time at which a marker can have replaced it. */
-  const replacedMs = new Map<number, number>();
-  for (const entry of entries.toReversed()) {
-    const { seq, subject, message, sentMs } = entry;
-    const subjects = [...new Set([null, subject])];
-    const count = message === null ? Infinity : sumOf(subjects, (each) => counts.get(each) ?? 0);
-    const followedMs = minOf(subjects.flatMap((each) => nextMs.get(each) ?? []));
-    const dueMs = Math.max(origin.removedMs(seq), followedMs);
-    const full = replacing.filter((period) => count > roomForMarkers(period));
-    replacedMs.set(seq, minOf(full.map((period) => appliedFromMs(period, dueMs))));
-    if (message === null) nextMs.set(subjectIn(entry), sentMs);
-  }
-  return {
-    ...expectation,
-    releasedMs: (seq, message) =>
-      Math.min(releasedMs(seq, message), replacedMs.get(seq) ?? Infinity),
-  };
-}
-
-/** How many entries a subject can have before a marker replaces one. */
-function roomForMarkers({ facts }: LimitPeriod): number {
-  return facts.config['allow_rollup_hdrs'] === true ? 0 : facts.maxPerSubject || Infinity;
 }
 
 /** Returns whether a marker can have come right after a message, on its subject. One that was not read can be on any. */

@@ -87,8 +87,8 @@ export interface StreamFacts {
   readonly maxMessages: number;
   readonly maxBytes: number;
   /**
-   * Above it, the older messages of a subject are removed. Zero if new messages are refused
-   * instead.
+   * Above it, the older messages of a subject are removed. Zero or less: there is no limit, or new
+   * messages are refused instead.
    */
   readonly maxPerSubject: number;
   readonly maxAgeMs: number;

@@ -30,8 +30,10 @@ function publish(count: number, subjectOf: (seq: number) => string = () => 'a'):
   });
 }
 
+/** Without a limit, a server reports -1. */
 function period(config: Json, untilMs = END_MS): LimitPeriod {
-  return { facts: factsOfConfig({ name: 'S', ...config }), fromMs: 0, untilMs };
+  const unlimited = { max_msgs: -1, max_bytes: -1, max_msgs_per_subject: -1 };
+  return { facts: factsOfConfig({ name: 'S', ...unlimited, ...config }), fromMs: 0, untilMs };
 }
 
 function refusing(perSubject: number, untilMs?: number): LimitPeriod {
@@ -1022,6 +1024,22 @@ it.each([
       { ...period({ ...compacting, max_msgs: 5 }), fromMs: second * SECOND },
     ],
     watched: seen([9, 1, 8], [11, 1, 8, 2], [12, 1, 8, 2], [21, 8, 8], [22, 8, 8]),
+  });
+  expect(symptomsOf(checked)).toEqual(symptoms);
+});
+
+it.each([
+  [[2, 4], []],
+  [[4], ['lost']],
+])('a marker replaces one of the two messages that a mirror keeps: %j, %j', (seqs, symptoms) => {
+  const all = publish(4, (seq) => (seq < 4 ? 'a' : 'b'));
+  const published = all.toSpliced(2, 1);
+  const markers = period({ max_age: 0.5e9, subject_delete_marker_ttl: 1e9 });
+  const checked = check(published, [holding(all, seqs)], {
+    origin: check(published, [[]], { periods: [markers] }),
+    periods: [period({ max_msgs_per_subject: 2 })],
+    watched: { ...seen(), held: new Set([1, 2]) },
+    markers: new Map([[3, { subject: 'a' }]]),
   });
   expect(symptomsOf(checked)).toEqual(symptoms);
 });
