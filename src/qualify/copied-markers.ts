@@ -1,6 +1,6 @@
 /**
  * A delete marker is a rollup, and counts toward the limit of its subject. So in a mirror it can replace
- * what the origin has removed. One that was not read can be on any subject.
+ * what the origin has removed, and anything on a subject that merges several. One that was not read can be on any subject.
  */
 import { getOrInsert, minOf } from '../base/collections.js';
 import { appliedFromMs, type LimitPeriod } from './limits.js';
@@ -23,11 +23,13 @@ export function withCopiedMarkers(mirror: Mirror, entries: readonly Placed[]): H
     const own = successorsNeeded(period) - (laterMs.get(null)?.length ?? 0);
     return subject === null || own <= 0 ? 0 : (laterMs.get(subject)?.at(-own) ?? Infinity);
   };
+  const merged = mergedSubjects(entries);
   const replacedMs = new Map<number, number>();
   for (const { seq, subject, message, sentMs } of entries.toReversed()) {
     const markedMs = minOf([null, subject].flatMap((each) => nextMs.get(each) ?? []));
+    const dueMs = merged.has(subject) ? markedMs : Math.max(markedMs, origin.removedMs(seq));
     const times = replacing.map((period) =>
-      appliedFromMs(period, Math.max(origin.removedMs(seq), markedMs, fullMs(subject, period))),
+      appliedFromMs(period, Math.max(dueMs, fullMs(subject, period))),
     );
     replacedMs.set(seq, minOf(times));
     const on = subject ?? markers?.get(seq)?.subject ?? null;
@@ -39,6 +41,16 @@ export function withCopiedMarkers(mirror: Mirror, entries: readonly Placed[]): H
     releasedMs: (seq, message) =>
       Math.min(releasedMs(seq, message), replacedMs.get(seq) ?? Infinity),
   };
+}
+
+/** Those whose messages were published on several. */
+function mergedSubjects(entries: readonly Placed[]): Set<string | null> {
+  const firsts = new Map<string | null, string>();
+  const others = entries.filter(
+    ({ subject, message }) =>
+      message !== null && getOrInsert(firsts, subject, () => message.subject) !== message.subject,
+  );
+  return new Set(others.map(({ subject }) => subject));
 }
 
 /** How many later entries on its subject replace a message, if one of them is a marker. */

@@ -111,11 +111,12 @@ export function removalsOf(
   const replacing = periods.filter(
     (each) => writesMarkers(each) || keptPerSubject(each.facts) < Infinity,
   );
-  const replacesFromMs = minOf(replacing.map(({ fromMs }) => fromMs));
+  const replacedMs = (sentMs: number): number =>
+    minOf(replacing.map((period) => appliedFromMs(period, sentMs)));
   const agedMs = (sentMs: number): number =>
     minOf(
-      periods.map(({ facts, fromMs }) =>
-        Math.max(fromMs, sentMs + (facts.maxAgeMs || Infinity) - CLOCK_SLACK_MS),
+      periods.map((period) =>
+        appliedFromMs(period, sentMs + (period.facts.maxAgeMs || Infinity) - CLOCK_SLACK_MS),
       ),
     );
   const weighed = entries.map(({ seq, subject, bytes, size, sentMs }, at) => ({
@@ -123,7 +124,7 @@ export function removalsOf(
     most: bytes + RECORD_BYTES.file,
     least: size + RECORD_BYTES.memory,
     staysUntilMs:
-      subject === null ? 0 : Math.min(stays[at]!.leastMs, agedMs(sentMs), replacesFromMs),
+      subject === null ? 0 : Math.min(stays[at]!.leastMs, agedMs(sentMs), replacedMs(sentMs)),
   }));
   for (const [nth, period] of periods.entries()) {
     const { facts } = period;

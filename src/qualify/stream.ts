@@ -124,6 +124,7 @@ export class TestedStream {
   readonly mixedStalls: Obstacle[] = [];
   /** The delete markers that were read, by sequence. */
   readonly markers = new Map<number, Marker>();
+  readonly #mayForget: Context['mayForget'];
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
@@ -151,6 +152,7 @@ export class TestedStream {
       shared.disturbances
         .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
         .some((exit) => this.watch.mayHold(exit.server, exit.fromMs));
+    this.#mayForget = mayForget;
     const acknowledged = hasSources(config) ? null : this.ledger.acknowledged;
     this.places = new Places({ acknowledged, mayForget });
     this.refetchRule = () => {
@@ -248,7 +250,8 @@ export class TestedStream {
     const marker = hasSources(this.config) ? undefined : this.origin?.markers.get(seq);
     const [selection] = this.#selections;
     if (marker === undefined || !selection!.selects(marker.subject)) return undefined;
-    return { ...marker, subject: selection!.rewritten(marker.subject) };
+    const subject = selection!.rewritten(marker.subject);
+    return subject === null ? undefined : { ...marker, subject };
   }
 
   /** Whether it writes delete markers itself. */
@@ -380,9 +383,11 @@ export class TestedStream {
       if (!isMarker || !this.hasMarkers || isTaken || !this.#hasSubject(subject)) return null;
       const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
       const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
-      // A crash may give its sequence to another.
       const mirrored = this.#mirroredMarker(seq);
-      if (mirrored?.storedMs === storedMs && mirrored.subject !== subject) return null;
+      const isMoved = mirrored !== undefined && mirrored.subject !== subject;
+      // A crash may give its sequence to another.
+      if (isMoved && (mirrored.storedMs === storedMs || !this.origin!.#mayForget(0, Infinity)))
+        return null;
       const readMs = known?.storedMs === storedMs ? known.readMs! : Date.now();
       const bytes = bytesAsRead(found);
       this.markers.set(seq, { subject, storedMs, isFromSource, bytes, readMs });

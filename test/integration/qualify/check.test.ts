@@ -1043,3 +1043,45 @@ it.each([
   });
   expect(symptomsOf(checked)).toEqual(symptoms);
 });
+
+it('on a subject that merges several, a marker replaces what the origin still has', () => {
+  const all = publish(4, (seq) => 'abcd'[seq - 1]!);
+  const published = all.toSpliced(2, 1);
+  const markers = period({ subject_delete_marker_ttl: 1e9 });
+  const checked = check(published, [holding(all, [4])], {
+    origin: check(published, [holding(all, [1, 2, 4])], { periods: [markers] }),
+    subjectOf: () => 'all',
+    periods: [period({ allow_rollup_hdrs: true })],
+  });
+  expect(symptomsOf(checked)).toEqual([]);
+});
+
+it.each([{}, { max_age: 1e9 }, { max_msgs_per_subject: 1 }])(
+  'max_msgs removes only its excess, also if %j was lifted before the first message',
+  (lifted) => {
+    const published = publish(9);
+    const limit = { max_msgs: 5 };
+    const symptomsFrom = (first: number): string[] =>
+      symptomsOf(
+        check(published, [holding(published, [1, 2, 3, 7, 8, 9].slice(first - 1))], {
+          periods: [{ ...period({ ...limit, ...lifted }, -1), fromMs: -2 }, period(limit)],
+          releasedMs: (seq) => (seq >= 4 && seq <= 6 ? 0 : Infinity),
+          watched: seen(
+            ...span(1, 8).map((last): [number, number, number, number] => [
+              last - 0.5,
+              1,
+              last,
+              last <= 6 ? Math.min(last, 3) : last - 3,
+            ]),
+            ...span(9, 12).map((second): [number, number, number, number] => [
+              second,
+              first,
+              9,
+              7 - first,
+            ]),
+          ),
+        }),
+      );
+    expect([symptomsFrom(2), symptomsFrom(3)]).toEqual([[], ['lost']]);
+  },
+);

@@ -1248,5 +1248,6 @@ it('a mirror knows the markers of its origin, and has to keep their subjects', a
   origin.identify(marker);
   expect([...stream.knownMarkers]).toEqual([[3, { subject: 'a' }]]);
   expect(stream.identify({ ...marker, subject: 'b' })).toBeNull();
+  expect(stream.identify({ ...marker, subject: 'b', timestamp: 5n })).toBeNull();
   expect(stream.identify(marker)).toBeUndefined();
 });
