@@ -25,6 +25,7 @@ import { missedConsumers } from '../../../src/kit/service/search/missed-consumer
 import { goalsWith } from '../../../src/kit/service/search/goal.js';
 import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js';
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
+import { tellingMet } from '../../../src/kit/service/search/telling-messages.js';
 import { sourcesLeftOut } from '../../../src/kit/service/search/work-points.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
 
@@ -1677,6 +1678,8 @@ describe('a partition', () => {
     ['aataaaaaa', 2],
     ['annaaaaaa', 4],
     ['tttttataa', 8],
+    ['aaatttt', 2],
+    ['tttaattt', 4],
     ['tttttttaa', 8],
   ])('meets the usual path, if possible not its first message: %s at %i', (letters, nth) => {
     const baseline = baselineOf(ending(letters));
@@ -1698,6 +1701,34 @@ describe('a partition', () => {
       expiriesMs: new Map([['IN.books', 5_000]]),
     });
     expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 5 });
+  });
+
+  it('goes back for such a message', () => {
+    const baseline = baselineOf(ending('aaattta'), { expiriesMs: new Map([['IN.books', 5_000]]) });
+    expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', nth: 1, hold: 2 });
+  });
+
+  it('waits until its message has its turn after one of another path', () => {
+    const queued = ending('taaaaaaaa').map((each, at) => ({ ...each, receivedMs: at / 10 }));
+    expect(pointsOf(baselineOf(queued), 'partition')).toMatchObject([{ at: 'work', nth: 3 }]);
+  });
+
+  it.each([
+    ['aaa', []],
+    ['ata', ['during an idle partition']],
+    ['att', ['during an idle partition', 'after partition']],
+    ['taa', ['in its handler at a partition']],
+  ])('at the first of %s, a pass names the messages %j', (letters, times) => {
+    const steps = stepsOf(ending(letters));
+    const seen = { beganMs: 1, inHand: [steps[0]!], inShutdown: [], afterNotice: [] };
+    const met = tellingMet(
+      { fault: 'partition', at: 'idle' },
+      baselineOf(ending(letters)),
+      steps,
+      seen,
+    );
+    expect(met.notTested).toEqual(times.map((when): unknown => expect.stringContaining(when)));
+    expect(met.tested).toHaveLength(3 - times.length);
   });
 
   it('is named if it comes before a connection opens', () => {

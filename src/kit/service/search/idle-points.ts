@@ -151,18 +151,24 @@ export const forAnExpiry: Choice = (early, service, baseline, options) => {
   const unusual = unusualNumbers(baseline);
   const holds = sources.map(({ steps }) => {
     const begun = begunWith(steps[0]!, early.nth, service, baseline);
-    const spare = steps
+    const numbers = steps
       .flatMap((step) => numberOf(step) ?? [])
-      .filter((number) => number > early.nth && number < baseline.sentByTest);
+      .filter((number) => number < baseline.sentByTest);
+    const spare = numbers.filter((number) => number > early.nth);
     // Its first message may be what creates the consumer.
     const later = spare.filter((number) => number > begun);
-    const usual = later.filter((number) => !unusual.has(number));
-    const next = minOf([usual, later].find(({ length }) => length > 0) ?? spare);
+    const usual = numbers.filter((number) => number > begun && !unusual.has(number));
+    const choices = [
+      usual.filter((number) => number > early.nth),
+      later.length > 0 ? usual : [],
+      later,
+    ];
+    const next = minOf(choices.find(({ length }) => length > 0) ?? spare);
     if (next < Infinity) return next;
     return begun < baseline.sentByTest ? Math.max(begun, early.nth) + 1 : early.nth + 1;
   });
   const points = [...new Set(holds)].map((hold) =>
-    hold > early.nth + 1 ? idleBefore(hold, service, baseline) : early,
+    hold === early.nth + 1 ? early : idleBefore(hold, service, baseline),
   );
   return points.length > 0 ? points : [early];
 };

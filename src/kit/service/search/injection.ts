@@ -54,6 +54,9 @@ export interface Injection extends FaultTarget, Hit {
   readonly handOver: (() => Promise<void>) | null;
 }
 
+/** Those that a trial has made, and those that it has not, in words. */
+export type Situations = Required<Pick<Proof, 'tested' | 'notTested'>>;
+
 /** What every effect observes. */
 export interface Observed {
   /** When the cause was gone, so that the service could recover. */

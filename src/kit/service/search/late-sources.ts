@@ -5,12 +5,10 @@ import type { Baseline, KnownService } from './baseline.js';
 import type { FaultPoint } from './fault-point.js';
 import type { Point, PointFinder } from './goal.js';
 import { begunWith, idleBefore } from './idle-points.js';
-import type { Proof } from './injection.js';
+import type { Situations } from './injection.js';
 import { numbersOf } from './sends.js';
 import { isAt, isDurableIn, siteOf, sitesIn, siteText, sourcesIn, type Site } from './sites.js';
 import { workPoint } from './work-points.js';
-
-type Met = Required<Pick<Proof, 'tested' | 'notTested'>>;
 
 /** @param variants  what the added points of a service differ in */
 export function alsoAfterEachSource(
@@ -86,7 +84,7 @@ export function sourcesMet(
   { fault, service }: FaultPoint,
   baseline: Pick<Baseline, 'services' | 'sends' | 'streams'>,
   before: readonly Step[],
-): Met {
+): Situations {
   const met = { tested: [] as string[], notTested: [] as string[] };
   const { services, streams } = baseline;
   const note = (hasBegun: boolean, what: string): void =>
@@ -115,7 +113,7 @@ export function connectionsMet(
   { service }: FaultPoint,
   { services }: Pick<Baseline, 'services'>,
   open: number,
-): Met {
+): Situations {
   const all = services.find(({ name }) => name === service)?.connections ?? 0;
   const texts = all > 1 ? [`a partition after ${service!} has opened its ${all} connections`] : [];
   return open < all ? { tested: [], notTested: texts } : { tested: texts, notTested: [] };

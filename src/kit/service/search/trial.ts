@@ -16,6 +16,7 @@ import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
 import { missed, type Proof } from './injection.js';
 import { connectionsMet, sourcesMet } from './late-sources.js';
+import { tellingMet } from './telling-messages.js';
 import { deliveryName, newInputsIn } from './paths.js';
 import type { Progress } from './progress.js';
 import type { Trial } from './report.js';
@@ -194,6 +195,7 @@ function proofOf(
       step !== null && (step.consumer ?? step.door) !== undefined ? [step] : circumstances.inHand;
     const before = parts.traffic.steps.filter(({ atMs }) => atMs <= circumstances.beganMs);
     const met = [
+      tellingMet(point, expected, parts.traffic.steps, circumstances),
       ...(hits === 'server' ? [sourcesMet(point, expected, before)] : []),
       ...(point.fault === 'partition'
         ? [connectionsMet(point, expected, circumstances.connections)]

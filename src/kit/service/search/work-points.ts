@@ -67,7 +67,7 @@ function sourcePoints({ name: service, steps }: KnownService, { streams }: Basel
     ({ where, steps: own }, _, { length }) => ({
       service,
       ...(length > 1 && where),
-      nth: partitionPlaceIn(own, steps),
+      ...partitionPointIn(own, steps),
     }),
   );
   const rankOf = (point: Point): number =>
@@ -237,11 +237,29 @@ function earlyPlaceIn(inputs: readonly Step[], steps: readonly TimedStep[]): num
   );
 }
 
-/** Only one has to follow. If possible it is not the first, whose handler may open a connection. */
+/** If possible, another usual one follows, and it is not the first, whose handler may open a connection. */
 function partitionPlaceIn(inputs: readonly Step[], steps: readonly TimedStep[]): number {
   const early = earlyPlaceIn(inputs, steps);
-  const usual = usualPlacesIn(inputs, steps).filter((place) => place < inputs.length);
-  return usual.slice(1).find((place) => place >= early) ?? usual[0] ?? early;
+  const usual = usualPlacesIn(inputs, steps);
+  const inner = usual.slice(1, -1);
+  return (
+    inner.find((place) => place >= early) ??
+    inner.at(-1) ??
+    usual.find((place) => place < inputs.length) ??
+    early
+  );
+}
+
+/** If its message waits behind one of another path, the partition has to wait too. */
+function partitionPointIn(inputs: readonly TimedStep[], steps: readonly TimedStep[]): Point {
+  const nth = partitionPlaceIn(inputs, steps);
+  const ends = endsIn(steps);
+  const upTo = inputs.slice(0, nth).map((step) => ends.get(deliveryKey(step)));
+  const isInTurn = typeof upTo.pop()?.handling!.workMs === 'number';
+  const waits = upTo.some(
+    (end) => end && end.atMs > inputs[nth - 1]!.atMs && pathSuffix(end) !== '',
+  );
+  return isInTurn && waits ? { at: 'work', nth } : { nth };
 }
 
 export function noWork({ isOpaque, services }: Baseline): Absence {
