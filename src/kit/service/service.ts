@@ -579,8 +579,11 @@ export class Service implements AsyncDisposable {
       this.output.textFrom(this.#startOffset, TAIL_BYTES),
       this.#parts.traffic.redactor,
     );
-    if (!this.proxies.observer.wasRefused) return tail;
-    return `a server refused its credentials (define its user in natsOptions.config), and ${tail}`;
+    const { refusedLogin } = this.proxies.observer;
+    if (refusedLogin === null) return tail;
+    return refusedLogin === 'credentials'
+      ? `a server refused its credentials (define its user in natsOptions.config), and ${tail}`
+      : `it showed no client certificate whose chain leads to the ca_file of natsOptions.config, and ${tail}`;
   }
 
   #env(urls: readonly string[]): NodeJS.ProcessEnv {

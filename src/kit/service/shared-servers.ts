@@ -10,6 +10,7 @@ import { printable } from '../../base/text.js';
 import { closingOnError, disposeAll } from '../../io/closing.js';
 import { isSameFile } from '../../io/output-file.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
+import { handshakeOf } from '../../nats/config/handshake.js';
 import { sealFile } from '../../nats/config/seal.js';
 import { settingsFor, type Settings } from '../../nats/connect/settings.js';
 import { untilPlaceable } from '../../nats/jetstream/placement.js';
@@ -17,6 +18,7 @@ import { binaryOf, defaultBinary } from '../../nats/servers/binary.js';
 import { CLUSTER_SIZES } from '../../nats/servers/cluster.js';
 import { Testbed, type TestbedOptions } from '../../testbed/testbed.js';
 import { Accounts } from './accounts.js';
+import { checkLogin } from './login-check.js';
 import { NatsFixture } from './nats-fixture.js';
 import { TlsTerminator } from './proxy/tls-terminator.js';
 
@@ -172,10 +174,9 @@ export class SharedServers implements AsyncDisposable {
     const bed = await Testbed.start(this.#setup);
     await closingOnError(bed, async () => {
       await bed.untilJoined();
-      await untilPlaceable(
-        this.#settingsOf(bed, this.#accounts?.all[0]![0] ?? null),
-        this.#setup.count,
-      );
+      const settings = this.#settingsOf(bed, this.#accounts?.all[0]![0] ?? null);
+      if (this.#accounts === null) await checkLogin(settings);
+      await untilPlaceable(settings, this.#setup.count);
     });
     this.#summary ??= bed.summary;
     this.#tests.set(bed, 0);
@@ -194,7 +195,9 @@ export class SharedServers implements AsyncDisposable {
 
   #settingsOf({ servers, password }: Testbed, account: string | null): Settings {
     const login = account === null ? this.#login : { user: account, password };
-    return settingsFor(servers.urls, { ...login, timeoutMs: ANSWER_WITHIN_MS });
+    const { sealed } = this.#setup;
+    const tlsFirst = sealed !== undefined && handshakeOf(sealed.settings) === 'first';
+    return settingsFor(servers.urls, { ...login, tlsFirst, timeoutMs: ANSWER_WITHIN_MS });
   }
 }
 

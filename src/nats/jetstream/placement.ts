@@ -14,7 +14,7 @@ import { apiErrorOf, isTransient } from './requests.js';
 import { withRetries } from './retry.js';
 
 /** New servers on a busy machine need longer for their first client than for later requests. */
-const CONNECT_WITHIN_MS = 5_000;
+export const CONNECT_WITHIN_MS = 5_000;
 const PLACED_WITHIN_MS = 20_000;
 
 /**

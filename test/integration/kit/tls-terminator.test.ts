@@ -1,7 +1,7 @@
 /** A proxy that terminates TLS behaves like one for plain TCP. A TLS server stands in for nats-server. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
+import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
@@ -23,23 +23,33 @@ function terminatorOf(tls: string, others = ''): TlsTerminator | null {
   return TlsTerminator.of(settingsOfLines(lines, '.'), OWN);
 }
 
-async function start(tls = '') {
+/** @param greeting  what the server sends without TLS, once the client has begun its handshake */
+async function start(tls = '', greeting = '') {
   const seen = { taps: new Set<Tap>(), text: '', refusals: 0 };
   const server = createServer(PAIR, (socket) => socket.on('error', () => undefined));
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  let greet = (): void => undefined;
+  const hasBegun = new Promise<void>((resolve) => (greet = resolve));
+  const listener = createTcpServer((socket) => {
+    if (greeting === '') server.emit('connection', socket);
+    else void hasBegun.then(() => socket.write(greeting, () => server.emit('connection', socket)));
+  });
+  await once(listener.listen(0, '127.0.0.1'), 'listening');
   const terminator = terminatorOf(tls)!;
-  const proxy = await RouteProxy.open(() => (server.address() as AddressInfo).port, {
+  const proxy = await RouteProxy.open(() => (listener.address() as AddressInfo).port, {
     openTap: () => {
       const there = new PassThrough().on('data', (part: Buffer) => (seen.text += part.toString()));
       const tap: Tap = { there, back: new PassThrough(), close: () => seen.taps.delete(tap) };
       seen.taps.add(tap);
       return tap;
     },
-    terminateTls: (tcp) => terminator.terminate(tcp, () => seen.refusals++),
+    terminateTls: (tcp) => {
+      greet();
+      return terminator.terminate(tcp, () => seen.refusals++);
+    },
   });
   onTestFinished(async () => {
     await proxy[Symbol.asyncDispose]();
-    server.close();
+    listener.close();
   });
   const address = { host: '127.0.0.1', port: Number(new URL(proxy.url).port), ca: PAIR.cert };
   const dial = (options: ConnectionOptions = {}): TLSSocket =>
@@ -62,6 +72,12 @@ it('shows plain text to the tap', async () => {
   const { seen, open } = await start(verifyBy('cert'));
   await open(PAIR);
   expect(seen).toMatchObject({ text: 'PING', refusals: 0 });
+});
+
+it('a client that begins with TLS gets the INFO of a server that has stopped waiting', async () => {
+  const { open } = await start('handshake_first: auto', 'INFO {}\r\n');
+  const [client] = await open();
+  expect(String(await once(client, 'data'))).toBe('INFO {}\r\n');
 });
 
 it('delivers all that a side sends before its end, also after a cut', async () => {

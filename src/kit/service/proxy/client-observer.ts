@@ -8,7 +8,7 @@ import { timestamp } from '../clock.js';
 import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
 import { digestOf, fingerprintOf } from './digest.js';
-import type { Connection, ConnectionObserver } from './connection.js';
+import type { Connection, ConnectionObserver, Refused } from './connection.js';
 import {
   parseAck,
   parseAckSubject,
@@ -74,7 +74,8 @@ export class ClientObserver implements ConnectionObserver {
   #refusal: Refusal = { fits: () => false, untilMs: 0 };
   #refused = 0;
   #hasConnected = false;
-  #wasRefused = false;
+  #refusedLogin: Refused | null = null;
+  #mostConnections = 0;
   #publishesUnasked = false;
 
   /** @param service  its name; null: the clients of the test itself */
@@ -88,9 +89,14 @@ export class ClientObserver implements ConnectionObserver {
     return this.#hasConnected;
   }
 
-  /** Whether a server has refused its credentials. */
-  get wasRefused(): boolean {
-    return this.#wasRefused;
+  /** What was refused when it connected; null: nothing. */
+  get refusedLogin(): Refused | null {
+    return this.#refusedLogin;
+  }
+
+  /** The most that were open at once. */
+  get mostConnections(): number {
+    return this.#mostConnections;
   }
 
   /** Whether it has ever published without a message in hand, as a timer or a relay does. */
@@ -178,6 +184,7 @@ export class ClientObserver implements ConnectionObserver {
     this.#process.onConnected(this.#connections.size > 0);
     this.#hasConnected = true;
     this.#connections.add(connection);
+    this.#mostConnections = Math.max(this.#mostConnections, this.#connections.size);
   }
 
   onClose(connection: Connection): void {
@@ -192,8 +199,8 @@ export class ClientObserver implements ConnectionObserver {
     this.#traffic.redactor.add(secret);
   }
 
-  onLoginRefused(): void {
-    this.#wasRefused = true;
+  onLoginRefused(what: Refused): void {
+    this.#refusedLogin = what;
   }
 
   onOpaque(): void {

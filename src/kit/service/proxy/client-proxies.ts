@@ -56,7 +56,7 @@ export class ClientProxies implements AsyncDisposable {
     const proxies = new Map<string, RouteProxy>();
     const notices = new Map<string, () => boolean>();
     const terminateTls =
-      tls && ((tcp: Sockets) => tls.terminate(tcp, () => observer.onLoginRefused()));
+      tls && ((tcp: Sockets) => tls.terminate(tcp, () => observer.onLoginRefused('certificate')));
     for (const server of bed.servers.servers) {
       const own = new WeakSet<Connection>();
       let lameDuckPid: number | null = null;

@@ -7,12 +7,14 @@ import { admit, secretsIn, type User } from './admission.js';
 import { DelayLine } from './delay-line.js';
 import { FrameReader, type ControlFrame, type Frame, type MessageFrame } from './protocol.js';
 
+export type Refused = 'credentials' | 'certificate';
+
 export interface ConnectionObserver {
   /** Returns whether the message passes. */
   onMessage(frame: MessageFrame, connection: Connection): boolean;
   onQueueGroup(subject: string, group: string): void;
   onSecret(secret: string): void;
-  onLoginRefused(): void;
+  onLoginRefused(what: Refused): void;
   /** The connection cannot be read, because the proxy does not terminate its TLS. */
   onOpaque(): void;
   /** The client has sent something on such a connection. */
@@ -143,7 +145,8 @@ export class Connection implements Tap {
     if (operation === 'SUB') this.subscriptions.set(args.at(-1) ?? '', first);
     if (operation === 'SUB' && args.length === 3) this.#observer.onQueueGroup(first, args[1]!);
     if (operation === 'UNSUB') this.#unsubscribe(first, args.length > 1);
-    if (operation === '-ERR' && /authorization/i.test(first)) this.#observer.onLoginRefused();
+    if (operation === '-ERR' && /authorization/i.test(first))
+      this.#observer.onLoginRefused('credentials');
     if (operation === 'INFO' && !bytes.includes(NOTICE)) this.#info = bytes.toString();
     if (operation === 'PONG') this.#hasShakenHands = true;
     // A server gives its notice once.

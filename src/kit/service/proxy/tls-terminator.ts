@@ -13,6 +13,7 @@ import {
   type TlsOptions,
 } from 'node:tls';
 import { attempt } from '../../../base/errors.js';
+import { handshakeOf, type Handshake } from '../../../nats/config/handshake.js';
 import { settingAt, type Block } from '../../../nats/config/values.js';
 import type { Sockets } from '../../../nats/servers/passage.js';
 
@@ -28,8 +29,10 @@ const BY_IDENTITY = ['tls.verify_and_map', 'tls.pinned_certs'];
 export class TlsTerminator {
   readonly #toClients: TlsOptions;
   readonly #toServers: SecureContext;
+  readonly #handshake: Handshake;
 
-  private constructor(toClients: TlsOptions, toServers: SecureContext) {
+  private constructor(toClients: TlsOptions, toServers: SecureContext, handshake: Handshake) {
+    this.#handshake = handshake;
     this.#toClients = toClients;
     this.#toServers = toServers;
   }
@@ -55,7 +58,7 @@ export class TlsTerminator {
       };
       createSecureContext(toClients);
       const toServers = createSecureContext({ cert: contentOf(tlsCert), key: contentOf(tlsKey) });
-      return new TlsTerminator(toClients, toServers);
+      return new TlsTerminator(toClients, toServers, handshakeOf(settings));
     });
   }
 
@@ -65,7 +68,9 @@ export class TlsTerminator {
    * @param onRefused  called if the client has no certificate that the servers would take
    */
   terminate([near, far]: Sockets, onRefused: () => void): Promise<Sockets> {
-    return Promise.all([this.#accept(near, onRefused), this.#connect(far)]);
+    const wouldRace = this.#handshake === 'either' && near.bytesWritten === 0;
+    const toServer = wouldRace ? this.#connectAfterInfo(far) : this.#connect(far);
+    return Promise.all([this.#accept(near, onRefused), toServer]);
   }
 
   #accept(tcp: Socket, onRefused: () => void): Promise<Socket> {
@@ -78,6 +83,19 @@ export class TlsTerminator {
       });
       server.on('tlsClientError', reject).emit('connection', tcp);
     });
+  }
+
+  /** The client gets the INFO through TLS, as if the server had waited for it. */
+  async #connectAfterInfo(tcp: Socket): Promise<Socket> {
+    let info = Buffer.alloc(0);
+    for await (const piece of tcp.iterator({ destroyOnReturn: false })) {
+      info = Buffer.concat([info, piece as Buffer]);
+      if (info.includes('\n')) break;
+    }
+    if (!tcp.readable) throw new Error('the server has closed the connection');
+    const socket = await this.#connect(tcp);
+    socket.unshift(info);
+    return socket;
   }
 
   /** The server is lockstep's own process, and the client checks that same certificate. */

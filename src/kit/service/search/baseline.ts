@@ -26,7 +26,7 @@ export interface KnownService {
   readonly instances: number;
   /** Whether an instance never connected through its proxies. */
   readonly isUnconnected: boolean;
-  /** The most connections to NATS that an instance had at the end. */
+  /** The most connections to NATS that an instance had at once. */
   readonly connections?: number;
   readonly hasSiblings: boolean;
   /** Whether it runs in a thread. */
@@ -134,7 +134,7 @@ export async function observeBaseline(
       ),
       instances: own.length,
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
-      connections: maxOf(observers.map(({ connections }) => connections.length)),
+      connections: maxOf(observers.map(({ mostConnections }) => mostConnections)),
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
       isLate:

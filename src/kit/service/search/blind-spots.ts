@@ -13,7 +13,7 @@ export const ANYTHING_ELSE =
 
 /** Most points come from the frames of the first trial. */
 export const BEHIND_TLS =
-  'work after a fault, and any fault that is aimed at a frame, a handler, a kind of message, a consumer or an idle reader of NATS (TLS hides them: search without it too)';
+  'work after a fault, and any fault that is aimed at a frame, a handler, a kind of message, a consumer or an idle reader of NATS (TLS hides them: search also without a setting such as verify_and_map, pinned_certs or certs)';
 
 /** The gateway passes a response whole, though a service may send it in parts. */
 export function streamedResponses({ services }: Baseline): string[] {

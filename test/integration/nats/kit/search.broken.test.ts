@@ -71,13 +71,16 @@ function writeConfig(name: string, text: string): string {
   return join(folder, name);
 }
 
-/** @param isHidden  with a list of certificates, the proxies do not terminate TLS */
-function withTls(name: string, isHidden = true) {
+/** `isHidden`: with a list of certificates, the proxies do not terminate TLS */
+function withTls(name: string, { isHidden = false, isFirst = false, more = '' } = {}) {
   const [cert, key] = [resolve('test/fixtures/tls/cert.pem'), resolve('test/fixtures/tls/key.pem')];
-  const pair = `{ cert_file: "${cert}", key_file: "${key}" }`;
+  const pair = `{ cert_file: "${cert}", key_file: "${key}", ${more} }`;
   const config = writeConfig(name, isHidden ? `tls { certs: [${pair}] }` : `tls ${pair}`);
   const natsOptions = { servers: 1, config, login: { tlsCa: cert } };
-  return { natsOptions, CONNECT: JSON.stringify({ tls: { caFile: cert } }) };
+  return {
+    natsOptions,
+    CONNECT: JSON.stringify({ tls: { caFile: cert, handshakeFirst: isFirst } }),
+  };
 }
 
 onServers('the search', () => {
@@ -135,7 +138,7 @@ onServers('the search', () => {
             await search(jobsComeFirst(''), { only: ['rollingRestart'], laterWork: 'optional' }),
           ),
         'a worker uses TLS': async () => {
-          const { natsOptions, CONNECT } = withTls('correct.conf', false);
+          const { natsOptions, CONNECT } = withTls('correct.conf');
           const only = ['killAfterAck', 'loseAck'] as const;
           const report = await search(eachJobIsDone({ CONNECT }), { natsOptions, only });
           expect(report.omitted).toEqual([]);
@@ -143,11 +146,11 @@ onServers('the search', () => {
           return outcomeOfReport(report);
         },
         'TLS hides some points': async () => {
-          const { natsOptions, CONNECT } = withTls('tls.conf');
+          const { natsOptions, CONNECT } = withTls('tls.conf', { isHidden: true });
           const test = eachJobIsDone({ CONNECT });
           const report = await search(test, { natsOptions, only: ['killBeforeAck', 'sigterm'] });
           expect(report.omitted).toMatchObject([{ fault: 'killBeforeAck', cause: 'hidden' }]);
-          expect(report.notTested[0]).toContain('search without it too');
+          expect(report.notTested[0]).toContain('TLS hides them');
           return outcomeOfReport(report);
         },
       },
@@ -171,7 +174,7 @@ onServers('the search', () => {
           return outcomeOfReport(report);
         },
         'a publish is retried without an id, through TLS': async () => {
-          const { natsOptions, CONNECT } = withTls('broken.conf', false);
+          const { natsOptions, CONNECT } = withTls('broken.conf');
           const test = eachJobHasOneResult({ MODE: 'publishes without an id', CONNECT });
           const report = await search(test, { natsOptions, only: ['losePublishAck'] });
           expect(report.failure?.pin).toContain('losePublishAck');
@@ -285,8 +288,27 @@ onServers('the search', () => {
       expect(readdirSync(outDir).filter(leaks)).toEqual([]);
     });
 
+    it.each([
+      ['true', true],
+      ['"2s"', true],
+      ['"auto"', false],
+    ])('with handshake_first: %s, a service that begins with TLS: %s', async (value, isFirst) => {
+      const { natsOptions, CONNECT } = withTls(`first-${value.replaceAll('"', '')}.conf`, {
+        more: `handshake_first: ${value}`,
+        isFirst,
+      });
+      await withNats(eachJobIsDone({ CONNECT }), { ...onOneServer(), natsOptions });
+    });
+
+    it('names the key of a login that is missing', async () => {
+      const natsOptions = { ...withTls('login.conf').natsOptions, login: {} };
+      await expect(withNats(eachJobIsDone(), { natsOptions })).rejects.toThrow(
+        /^natsOptions.login: .* tlsCa names an authority/,
+      );
+    });
+
     it('with hidden frames, settled() waits for a service that goes on sending, but not for ever', async () => {
-      const { natsOptions, CONNECT } = withTls('sending.conf');
+      const { natsOptions, CONNECT } = withTls('sending.conf', { isHidden: true });
       await withNats(
         async ({ nats }) => {
           const stream = await nats.stream(JOBS);
@@ -301,7 +323,7 @@ onServers('the search', () => {
     });
 
     it('with hidden frames, a service that starts late meets a rolling restart too', async () => {
-      const { natsOptions, CONNECT } = withTls('late.conf');
+      const { natsOptions, CONNECT } = withTls('late.conf', { isHidden: true });
       // TLS prevents early redeliveries.
       const env = { CONNECT, CONSUMER: JSON.stringify({ ack_wait: 2e9 }) };
       const test: SearchedTest = async ({ nats }) => {
