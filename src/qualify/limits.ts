@@ -108,11 +108,15 @@ export function removalsOf(
   const perSubject = maxOf(periods.map(({ facts }) => keptPerSubject(facts)));
   const hasMarkers = periods.some(writesMarkers);
   const staysInOrder = (at: number): boolean => !hasMarkers && stays[at]!.leastMs === Infinity;
-  const replacing = periods.filter(
-    (each) => writesMarkers(each) || keptPerSubject(each.facts) < Infinity,
+  const replaced = periods.map(
+    ({ facts }) => new Map(pushedFromSubject(entries, keptPerSubject(facts), goneBefore)),
   );
-  const replacedMs = (sentMs: number): number =>
-    minOf(replacing.map((period) => appliedFromMs(period, sentMs)));
+  const replacedMs = (at: number): number =>
+    minOf(
+      periods
+        .filter((period, nth) => writesMarkers(period) || replaced[nth]!.has(at))
+        .map((period) => appliedFromMs(period, entries[at]!.sentMs)),
+    );
   const agedMs = (sentMs: number): number =>
     minOf(
       periods.map((period) =>
@@ -124,7 +128,7 @@ export function removalsOf(
     most: bytes + RECORD_BYTES.file,
     least: size + RECORD_BYTES.memory,
     staysUntilMs:
-      subject === null ? 0 : Math.min(stays[at]!.leastMs, agedMs(sentMs), replacedMs(sentMs)),
+      subject === null ? 0 : Math.min(stays[at]!.leastMs, agedMs(sentMs), replacedMs(at)),
   }));
   for (const [nth, period] of periods.entries()) {
     const { facts } = period;
@@ -150,7 +154,7 @@ export function removalsOf(
       facts.config['discard_new_per_subject'] === true
         ? maxOf([-1, ...higher.map((earlier) => earlier.untilMs)])
         : Infinity;
-    for (const [at, by] of pushedFromSubject(entries, kept, goneBefore)) {
+    for (const [at, by] of replaced[nth]!) {
       // A replica that catches up stores what has expired, and then applies this limit to it.
       const goneMs = arrivalsMs[by]! <= pushesUntilMs ? 0 : removals[at]!.asOldestMs;
       note('fromSubjectMs', at, Math.max(arrivalsMs[by]!, goneMs));

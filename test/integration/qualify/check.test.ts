@@ -1056,15 +1056,20 @@ it('on a subject that merges several, a marker replaces what the origin still ha
   expect(symptomsOf(checked)).toEqual([]);
 });
 
-it.each([{}, { max_age: 1e9 }, { max_msgs_per_subject: 1 }])(
-  'max_msgs removes only its excess, also if %j was lifted before the first message',
-  (lifted) => {
+it.each([
+  [{}, -1],
+  [{ max_age: 1e9 }, -1],
+  [{ max_msgs_per_subject: 1 }, -1],
+  [{ max_msgs_per_subject: 9 }, END_MS],
+])(
+  'max_msgs removes only its excess, also if %j holds until %i ms and removes nothing',
+  (lifted, untilMs) => {
     const published = publish(9);
     const limit = { max_msgs: 5 };
     const symptomsFrom = (first: number): string[] =>
       symptomsOf(
         check(published, [holding(published, [1, 2, 3, 7, 8, 9].slice(first - 1))], {
-          periods: [{ ...period({ ...limit, ...lifted }, -1), fromMs: -2 }, period(limit)],
+          periods: [{ ...period({ ...limit, ...lifted }, untilMs), fromMs: -2 }, period(limit)],
           releasedMs: (seq) => (seq >= 4 && seq <= 6 ? 0 : Infinity),
           watched: seen(
             ...span(1, 8).map((last): [number, number, number, number] => [
