@@ -44,7 +44,9 @@ export function withCopiedMarkers(mirror: Mirror, entries: readonly Placed[]): H
 }
 
 /** Those whose messages were published on several. */
-function mergedSubjects(entries: readonly Placed[]): Set<string | null> {
+export function mergedSubjects(
+  entries: readonly Pick<Placed, 'subject' | 'message'>[],
+): Set<string | null> {
   const firsts = new Map<string | null, string>();
   const others = entries.filter(
     ({ subject, message }) =>

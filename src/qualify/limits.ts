@@ -113,9 +113,10 @@ export function removalsOf(
   );
   const replacedMs = (at: number): number =>
     minOf(
-      periods
-        .filter((period, nth) => writesMarkers(period) || replaced[nth]!.has(at))
-        .map((period) => appliedFromMs(period, entries[at]!.sentMs)),
+      periods.flatMap((period, nth) => {
+        const by = writesMarkers(period) ? at : replaced[nth]!.get(at);
+        return by === undefined ? [] : appliedFromMs(period, entries[by]!.sentMs);
+      }),
     );
   const agedMs = (sentMs: number): number =>
     minOf(
@@ -184,8 +185,10 @@ export function periodsOn(server: string, periods: readonly LimitPeriod[]): Limi
   });
 }
 
+/** The one that ends last. */
 function lapseAt({ lapses = [] }: LimitPeriod, atMs: number): Span | undefined {
-  return lapses.find(({ fromMs, untilMs }) => fromMs < atMs && atMs < untilMs);
+  const covering = lapses.filter(({ fromMs, untilMs }) => fromMs < atMs && atMs < untilMs);
+  return covering.sort((one, other) => other.untilMs - one.untilMs)[0];
 }
 
 /** The positions of a message and of the first one that can push it out. */

@@ -44,6 +44,10 @@ class Lapses {
   readonly spans: Span[] = [];
   #isOpen = false;
 
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
   /** @param untilMs  a poll has shown a lapse until then; null: it has shown none */
   note(untilMs: number | null): void {
     if (untilMs !== null && this.#isOpen) this.spans.at(-1)!.untilMs = untilMs;
@@ -214,11 +218,14 @@ export class Revisions {
     );
     const isApplied = updated.length === copies.length;
     const downMs = isApplied ? monitor.restWasDownMs : null;
-    const spared =
-      downMs === null && updated.includes(monitor.leaderOf(this.#name) ?? '') ? updated : [];
+    const leader = monitor.leaderOf(this.#name) ?? '';
+    const spared = updated.includes(leader) ? updated : [];
     for (const revision of ending) {
       if (isApplied && monitor.answersEverywhere) {
         revision.untilMs = Date.now();
+        // They never come back for a server that was spared to the end, as was its leader.
+        if (revision.lapsesOn.get(leader)?.isOpen === true)
+          for (const own of revision.lapsesOn.values()) if (own.isOpen) own.note(Infinity);
         continue;
       }
       revision.lapses.note(downMs);

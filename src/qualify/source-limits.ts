@@ -5,8 +5,9 @@
 import { countsBy, maxOf, sumOf } from '../base/collections.js';
 import { discardsOld } from '../verify/retention.js';
 import { limitOf } from './config.js';
+import { mergedSubjects } from './copied-markers.js';
 import type { Published } from './ledger.js';
-import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
+import { CLOCK_SLACK_MS, writesMarkers, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import { recordBytesIn } from './source-counts.js';
 import type { SourcesExpectation } from './sources.js';
@@ -23,6 +24,12 @@ export function removalOf(expectation: SourcesExpectation, copy: Copy | null): R
   const got = countsBy(all, subjectOf);
   const left = known === null ? got : countsBy(remainingOf(all, known), subjectOf);
   const wasFull = periods.some((period) => mayHavePushed(period, all, expectation, known));
+  // The marker of one subject also rolls up the others that are merged with it.
+  const rollsUp =
+    hasMarkers && periods.some((each) => each.facts.allowsRollup || writesMarkers(each));
+  const rolledUp = mergedSubjects(
+    rollsUp ? all.map((message) => ({ message, subject: subjectOf(message) })) : [],
+  );
   return (kept) => {
     /** By subject, and under null for all: the lowest sequence of the source that is still held. */
     const oldest = new Map<string | null, number>();
@@ -37,7 +44,11 @@ export function removalOf(expectation: SourcesExpectation, copy: Copy | null): R
       const isDue = ({ facts: { maxAgeMs, maxPerSubject }, untilMs }: LimitPeriod): boolean =>
         (maxAgeMs > 0 && message.sentMs + maxAgeMs - CLOCK_SLACK_MS <= untilMs) ||
         (isBefore(subject) && isReplaced(maxPerSubject));
-      return (wasFull && isBefore(null)) || periods.some(isDue);
+      return (
+        (wasFull && isBefore(null)) ||
+        (rolledUp.has(subject) && isBefore(subject)) ||
+        periods.some(isDue)
+      );
     };
   };
 }

@@ -239,19 +239,19 @@ export class TestedStream {
   /** The markers that were read, for a mirror also in its origin. */
   get knownMarkers(): Map<number, Pick<Marker, 'subject' | 'bytes'>> {
     const copied = [...(this.origin?.markers.keys() ?? [])].flatMap((seq) => {
-      const subject = this.#mirroredMarker(seq)?.subject;
-      return subject === undefined ? [] : [[seq, { subject }] as const];
+      const subject = this.#mirroredMarker(seq)?.subject ?? null;
+      return subject === null ? [] : [[seq, { subject }] as const];
     });
     return new Map([...copied, ...this.markers]);
   }
 
-  /** For a mirror: the marker that was read in its origin, with its subject here. */
-  #mirroredMarker(seq: number): Marker | undefined {
+  /** For a mirror: the marker that was read in its origin, with its subject here. That is null if its filter excludes it. */
+  #mirroredMarker(seq: number): { subject: string | null; storedMs: number } | undefined {
     const marker = hasSources(this.config) ? undefined : this.origin?.markers.get(seq);
-    const [selection] = this.#selections;
-    if (marker === undefined || !selection!.selects(marker.subject)) return undefined;
-    const subject = selection!.rewritten(marker.subject);
-    return subject === null ? undefined : { ...marker, subject };
+    if (marker === undefined) return undefined;
+    const { subject, storedMs } = marker;
+    const selection = this.#selections[0]!;
+    return { subject: selection.selects(subject) ? selection.rewritten(subject) : null, storedMs };
   }
 
   /** Whether it writes delete markers itself. */

@@ -1250,4 +1250,10 @@ it('a mirror knows the markers of its origin, and has to keep their subjects', a
   expect(stream.identify({ ...marker, subject: 'b' })).toBeNull();
   expect(stream.identify({ ...marker, subject: 'b', timestamp: 5n })).toBeNull();
   expect(stream.identify(marker)).toBeUndefined();
+  const filtered = await afterFaults(
+    { mirror: { name: 'S', filter_subject: 'b' } },
+    {},
+    { origin },
+  );
+  expect(filtered.stream.identify({ ...marker, subject: 'b' })).toBeNull();
 });

@@ -103,3 +103,30 @@ it.each([
     expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
   },
 );
+
+it.each([
+  [true, 1, []],
+  [true, 0, ['lost']],
+  [false, 1, ['lost']],
+])(
+  'a copy of sources merges two subjects, has rollups (%s) and holds message %i: %j',
+  (allows, at, symptoms) => {
+    const ledger = new Ledger(0);
+    const selected = ['a', 'b'].map((subject) => ledger.add(subject, 16, 0));
+    for (const message of selected) ledger.acknowledge(message, message.id + 1);
+    const facts = factsOfConfig({ name: 'ALL', allow_rollup_hdrs: allows });
+    const expectation = {
+      sources: [{ name: 'S', selected, found: new Map(), removedMs: () => Infinity }],
+      periods: [{ facts, fromMs: 0, untilMs: 1 }],
+      subjectOf: () => 'all',
+      hasMarkers: true,
+      sightings: new Map(),
+      strays: new Map(),
+      dueMs: Infinity,
+    };
+    const copy = { server: 'n1', held: new Map([[3, selected[at]!]]), upTo: Infinity };
+    expect(checkSources(expectation, [copy]).differences.map(({ symptom }) => symptom)).toEqual(
+      symptoms,
+    );
+  },
+);

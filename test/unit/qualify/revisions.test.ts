@@ -1,6 +1,7 @@
 /** When the limits of a replaced configuration end, and which copies lag behind an update. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
+import { appliedFromMs, periodsOn } from '../../../src/qualify/limits.js';
 import { Revisions } from '../../../src/qualify/revisions.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
 
@@ -60,6 +61,13 @@ it('a server that runs without the update keeps the old limits only for itself, 
   const spans = [{ fromMs: 1_000, untilMs: 3_000 }];
   expect(lapsesOn('n1')).toEqual(new Map(Object.entries({ n1: spans, n2: spans })));
   expect(lapsesOn('n3')).toEqual(new Map());
+});
+
+it('the return of a server brings the old limits back only for itself', () => {
+  const periods = after(['down', 'down', OLD, NEW]).periods(Infinity);
+  expect(appliedFromMs(periodsOn('n2', periods)![0]!, 1_500)).toBe(Infinity);
+  expect(periodsOn('n3', periods)).toBeNull();
+  expect(appliedFromMs(periods[0]!, 1_500)).toBe(2_000);
 });
 
 it('a mirror may have either mirror_direct, until its next update', () => {
