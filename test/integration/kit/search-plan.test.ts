@@ -16,6 +16,7 @@ import {
   deliveryName,
   newInputsIn,
   withOccurrences,
+  withTermsDownstream,
 } from '../../../src/kit/service/search/paths.js';
 import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
@@ -1703,6 +1704,19 @@ describe('a partition', () => {
     expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 5 });
   });
 
+  it('passes over a message whose result another service terminates', () => {
+    const messages = ending('aaaaaaaaa');
+    const result = { label: 'seq 1 of OUT', subject: 'out', stream: 'OUT', seq: 1, isLost: false };
+    const all: TimedStep[] = [
+      ...stepsOf(messages),
+      { ...result, service: 'shop', kind: 'publishAck', atMs: 22 },
+      { ...result, service: 'books', kind: 'term', atMs: 27 },
+    ];
+    const marked = withTermsDownstream(all.sort((one, other) => one.atMs - other.atMs));
+    const steps = marked.filter(({ service }) => service === 'shop');
+    expect(pointsOf(baselineOf(messages, { steps }), 'partition')).toMatchObject([{ nth: 2 }]);
+  });
+
   it('goes back for such a message', () => {
     const baseline = baselineOf(ending('aaattta'), { expiriesMs: new Map([['IN.books', 5_000]]) });
     expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', nth: 1, hold: 2 });
@@ -1723,7 +1737,7 @@ describe('a partition', () => {
     const seen = { beganMs: 1, inHand: [steps[0]!], inShutdown: [], afterNotice: [] };
     const met = tellingMet(
       { fault: 'partition', at: 'idle' },
-      baselineOf(ending(letters)),
+      baselineOf(ending('aaa')),
       steps,
       seen,
     );

@@ -59,6 +59,8 @@ export interface Step {
   readonly sentAs?: number;
   /** In that trial: its message equals a later or an earlier one. */
   readonly among?: 'originals' | 'duplicates';
+  /** In that trial, of a step that finishes a message: a service has terminated what its handler published. */
+  readonly isTerminatedDownstream?: boolean;
   /** Of a reply: it has an HTTP status from 400 to 499, or the error header of NATS services. `busy` is 429. */
   readonly rejection?: 'invalid' | 'busy';
   /** Of an HTTP request: which of the service's ports it came to, from 1. */

@@ -11,7 +11,7 @@ import { QUIET_MS } from '../quiet.js';
 import { withDuplicates } from './duplicates.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
-import { withOccurrences } from './paths.js';
+import { withOccurrences, withTermsDownstream } from './paths.js';
 import { silentSourcesOf } from './silent-sources.js';
 import type { KnownStream, Source } from './sites.js';
 import type { Stock } from './stock.js';
@@ -113,6 +113,7 @@ export async function observeBaseline(
   });
   const sentBeforeAny = (all: typeof instances): number =>
     minOf(all.map(({ name }) => traffic.sentAtReady.get(name) ?? traffic.sentByTest));
+  const marked = withTermsDownstream(traffic.steps);
   const services = [...new Set(instances.map(({ group }) => group))].map((name) => {
     const own = instances.filter(({ group }) => group === name);
     const names = own.map((instance) => instance.name);
@@ -121,7 +122,7 @@ export async function observeBaseline(
     const patterns = observers
       .flatMap(({ connections }) => connections)
       .flatMap(({ subscriptions }) => [...subscriptions.values()]);
-    const steps = traffic.steps
+    const steps = marked
       .filter(({ service }) => names.includes(service))
       .map((step) => ({ ...step, ...defined({ sentAs: traffic.sentAs.get(step.label) }) }));
     const sentBefore = sentBeforeAny(own);

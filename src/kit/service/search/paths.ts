@@ -68,9 +68,30 @@ export function endsIn(steps: readonly TimedStep[]): Map<string, TimedStep> {
   return new Map(steps.flatMap((step) => (step.handling ? [[deliveryKey(step), step]] : [])));
 }
 
-/** Whether the service rejects the message of this step or gives it up, so that its loss may not show. */
-export function isTurnedDown({ kind, rejection }: Step): boolean {
-  return kind === 'term' || rejection !== undefined;
+/** Whether a service rejects the message of this step or gives it up, so that its loss may not show. */
+export function isTurnedDown({ kind, rejection, isTerminatedDownstream = false }: Step): boolean {
+  return kind === 'term' || rejection !== undefined || isTerminatedDownstream;
+}
+
+/**
+ * Marks the ends of the messages that a later service of a pipeline terminates. A publish counts for the message that ends next.
+ *
+ * @param steps  of all services
+ */
+export function withTermsDownstream(steps: readonly TimedStep[]): TimedStep[] {
+  const placeOf = ({ stream, seq }: Step): string => `${stream} ${seq}`;
+  const terminated = new Set(steps.filter(({ kind }) => kind === 'term').map(placeOf));
+  /** By instance: the step that finishes its next message. */
+  const nextEnds = new Map<string, Step>();
+  const marked = new Set<Step>();
+  for (const step of steps.toReversed()) {
+    if (step.handling !== undefined) nextEnds.set(step.service, step);
+    const end = nextEnds.get(step.service);
+    if (end === undefined || step.kind !== 'publishAck' || !terminated.has(placeOf(step))) continue;
+    marked.add(end);
+    terminated.add(placeOf(end));
+  }
+  return steps.map((step) => (marked.has(step) ? { ...step, isTerminatedDownstream: true } : step));
 }
 
 /** The replies that follow the first one to the same request. Other code sends the last of them. */
@@ -131,8 +152,9 @@ export function detourRule(known: readonly Step[], nth: number): (step: Step) =>
 }
 
 /** Empty: it went well. */
-function endingOf({ kind, rejection }: Step): string {
-  return rejection === undefined ? (ENDINGS[kind] ?? '') : ' before a rejection';
+function endingOf({ kind, rejection, isTerminatedDownstream }: Step): string {
+  if (rejection !== undefined) return ' before a rejection';
+  return ENDINGS[kind] ?? (isTerminatedDownstream === true ? ' before a term downstream' : '');
 }
 
 /** Empty: it is no request to a further HTTP port of its service. */

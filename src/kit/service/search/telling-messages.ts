@@ -29,6 +29,8 @@ export function tellingMet(
     // Otherwise no trial could do better, and a pass names the duplicates of each kind.
     if (inputsIn(known).every((step) => mute.has(keyOf(step)))) continue;
     const isOwn = ({ service }: Step): boolean => instances.has(service);
+    // The body of a request may differ in each trial.
+    for (const step of steps) if (isOwn(step) && isTurnedDown(step)) mute.add(keyOf(step));
     const later = newInputsIn(steps).filter((step) => isOwn(step) && step.atMs > seen.beganMs);
     for (const [when, messages] of Object.entries(witnessesOf(point, seen, later))) {
       const own = messages.filter(isOwn);

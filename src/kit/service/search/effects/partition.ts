@@ -17,7 +17,7 @@ import {
   type Observed,
   type Proof,
 } from '../injection.js';
-import { lastSeqOf } from './downtime.js';
+import { isFor, lastSeqOf } from './downtime.js';
 
 const SHORTEST = '15s';
 const LONGEST_MS = 45_000;
@@ -26,6 +26,8 @@ const ATTEMPTS = 12;
 /** The server looks at a consumer once in each period of its threshold, and then asks the cluster. */
 const EXPIRY_SLACK_MS = 10_000;
 const LOOK_EVERY_MS = 200;
+/** A new consumer may begin at the last message, and the service may ignore some kinds. */
+const FURTHER = { messages: 3, withinMs: 1_500 };
 
 interface Expiry {
   /** The consumers that were to expire, and those that have not. */
@@ -144,9 +146,9 @@ async function outlastClient(
   return null;
 }
 
-/** A message is stored while the consumer is gone. Any instance would keep it alive, so all are cut off. */
+/** Messages are stored while the consumer is gone. Any instance would keep it alive, so all are cut off. */
 async function outlastConsumers(on: Injection): Promise<Expiry> {
-  const { service, services, gate, parts } = on;
+  const { service, services, parts } = on;
   const due = await expiringConsumers(on);
   const ends = await Promise.all([service, ...siblingsOf(service, services)].map(refuse));
   const untilMs =
@@ -159,11 +161,24 @@ async function outlastConsumers(on: Injection): Promise<Expiry> {
   const consumers = [...due.values()];
   const lastSeqs = (): Promise<number[]> => Promise.all(consumers.map((each) => lastFor(each, on)));
   const before = await lastSeqs();
-  if (gate.letOneThrough() !== null) await passes(LOOK_EVERY_MS, parts.signal);
+  await storeFor(consumers, on);
   const after = await lastSeqs();
   for (const end of ends) await end();
   const quiet = consumers.filter((_, at) => after[at]! <= before[at]!).map(({ stream }) => stream);
   return { due: [...due.keys()], left, quiet: [...new Set(quiet)] };
+}
+
+/** Lets the test's next message through, and those for these consumers that follow it soon. */
+async function storeFor(
+  consumers: readonly ListedConsumer[],
+  { gate, parts }: Injection,
+): Promise<void> {
+  if (gate.letOneThrough() === null) return;
+  const untilMs = Date.now() + FURTHER.withinMs;
+  let left = FURTHER.messages;
+  while ((await passes(LOOK_EVERY_MS, parts.signal)) && left > 0 && Date.now() < untilMs)
+    if (gate.letOneThrough((to) => to !== null && consumers.some((each) => isFor(each, to))))
+      left--;
 }
 
 /** The last sequence that its filters select. */
