@@ -225,7 +225,9 @@ describe('command line: run', () => {
       const args = ['run', '--on', on, '--origin', origin, '--json', '--out-dir', dir];
       const events = join(dir, 'events.ndjson');
       const { code, stdout } = await lockstep(args, () => {
-        return existsSync(events) && readFileSync(events, 'utf8').includes('"kind":"progress"');
+        // A message is `ok` only once all three replicas hold it.
+        const text = existsSync(events) ? readFileSync(events, 'utf8') : '';
+        return new Set(text.match(/"slot":"r\d"(?<="kind":"progress".*)/g)).size === 3;
       });
       expect(code).toBe(2);
       const { verdict, messages, reasons } = JSON.parse(stdout) as {

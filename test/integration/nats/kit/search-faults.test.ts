@@ -115,7 +115,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     {
       mistake: 'waits for a reconnect after a time-out',
       checks: 'results',
-      stall: 'not acknowledged',
+      stall: 'no pull request waiting',
       says: 'no leader',
     },
   ],

@@ -139,7 +139,7 @@ onServers('the search', () => {
           ),
         'a worker uses TLS': async () => {
           const { natsOptions, CONNECT } = withTls('correct.conf');
-          const only = ['killAfterAck', 'loseAck'] as const;
+          const only = ['killBeforeAck', 'loseAck'] as const;
           const report = await search(eachJobIsDone({ CONNECT }), { natsOptions, only });
           expect(report.omitted).toEqual([]);
           expect(report.notTested.join()).not.toContain('TLS');
