@@ -96,8 +96,18 @@ export class Session implements AsyncDisposable {
     await this.ask(`STREAM.PURGE.${stream}`, body);
   }
 
+  /** An attempt that timed out may have worked, so only the first one has to find its message. */
   async delete(stream: string, ...seqs: readonly number[]): Promise<void> {
-    for (const seq of seqs) await this.ask(`STREAM.MSG.DELETE.${stream}`, { seq });
+    for (const seq of seqs) {
+      let attempts = 0;
+      await withRetries(PASSING, () => {
+        attempts++;
+        return this.#askOnce(`STREAM.MSG.DELETE.${stream}`, { seq });
+      }).catch((error: unknown) => {
+        const isGone = /sequence \d+ not found|no message found/.test(String(error));
+        if (attempts === 1 || !isGone) throw error;
+      });
+    }
   }
 
   /** The sequences up to `last` whose message the origin has and the mirror has not. */
