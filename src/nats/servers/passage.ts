@@ -108,8 +108,12 @@ export class Passage {
     const tcp = [this.#near, this.#far!] as const;
     this.#near.once('readable', () => {
       this.#setPiped(false);
-      const isWhole = tcp.every(({ readable, writable }) => readable && writable);
-      if (!isWhole || peek(this.#near) !== HANDSHAKE) return this.#setPiped(true);
+      if (peek(this.#near) !== HANDSHAKE) return this.#setPiped(true);
+      // The tap must not see it, or it would take the client for one that cannot be read.
+      if (!tcp.every(({ readable, writable }) => readable && writable)) {
+        this.#near.read();
+        return this.reset();
+      }
       this.#isShakingHands = true;
       terminate(tcp).then(
         (secure) => {
