@@ -1,7 +1,12 @@
 /** A proxy that terminates TLS behaves like one for plain TCP. A TLS server stands in for nats-server. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer as createTcpServer, type AddressInfo } from 'node:net';
+import {
+  connect as connectTcp,
+  createServer as createTcpServer,
+  type AddressInfo,
+  type Socket,
+} from 'node:net';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
@@ -61,7 +66,7 @@ async function start(tls = '', greeting = '') {
     await once(served, 'data');
     return [client, served];
   };
-  return { proxy, seen, dial, open };
+  return { proxy, listener, address, seen, dial, open };
 }
 
 function closed(socket: TLSSocket): Promise<unknown> {
@@ -126,6 +131,20 @@ it.each(['proxy', 'client'])('closes all if the %s breaks a handshake at any ste
     accept?.();
   }
   await expect.poll(() => seen.taps.size, WAIT).toBe(0);
+});
+
+it('keeps a handshake from the tap if the server has died before it', async () => {
+  const { proxy, listener, address, seen, dial } = await start('', 'INFO {}\r\n');
+  const socket = connectTcp(address);
+  const [served] = (await once(listener, 'connection')) as [Socket];
+  await expect.poll(() => proxy.connected, WAIT).toBe(1);
+  proxy.hold(['back']);
+  served.resetAndDestroy();
+  await expect.poll(() => proxy.connected, WAIT).toBe(0);
+  let isClosed = false;
+  void closed(dial({ socket })).then(() => (isClosed = true));
+  await expect.poll(() => isClosed || seen.text !== '', WAIT).toBe(true);
+  expect(seen.text).toBe('');
 });
 
 it.each([
