@@ -8,13 +8,18 @@ import { plain } from '../../base/one-line.js';
 import { formatDuration } from '../../base/units.js';
 import { tlsOf } from './credentials.js';
 import type { Login } from './login.js';
-import type { Settings } from './settings.js';
+import type { SettingNames, Settings } from './settings.js';
 
 /** Usage: the same attempt would fail again. Timeout: the server may be reachable later. */
 type Refusal = readonly [code: 'usage' | 'timeout', text: string];
 
 /** System errors that mean an unreachable network or host. */
 const UNREACHED = ['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'ECONNRESET', 'EPIPE'];
+const FLAGS: SettingNames = {
+  authority: '--tlsca',
+  certificate: '--tlscert and --tlskey',
+  credentials: '--creds, --nkey, --user and --password, or a context',
+};
 const LOGINS: Readonly<Record<Exclude<Login['kind'], 'none'>, string>> = {
   creds: 'a credentials file',
   nkey: 'an nkey',
@@ -63,28 +68,28 @@ function refusal(error: unknown, settings: Settings): Refusal {
     case 'EAI_AGAIN':
       return ['timeout', 'cannot be reached: no such host'];
     default:
-      return refusalByText(error, UNREACHED.includes(String(code)));
+      return refusalByText(error, UNREACHED.includes(String(code)), settings);
   }
 }
 
-function refusalByText(error: unknown, isUnreached: boolean): Refusal {
+function refusalByText(error: unknown, isUnreached: boolean, { names = FLAGS }: Settings): Refusal {
   const why = error instanceof Error ? error.message : 'the connection was closed';
   if (/\bSSL\b|:ssl3?_/.test(why)) return ['usage', 'the server does not answer in TLS'];
   if (/self-signed certificate|unable to (verify|get)/.test(why)) {
-    const advice = '--tlsca names an authority to trust';
+    const advice = `${names.authority} names an authority to trust`;
     return ['usage', `its certificate is not trusted (${plain(why)}): ${advice}`];
   }
   const isClosed = isUnreached || !(error instanceof Error);
   return [isClosed ? 'timeout' : 'usage', `cannot be reached (${plain(why)})`];
 }
 
-function refusalOfLogin({ login, token }: Settings): string {
+function refusalOfLogin({ login, token, names = FLAGS }: Settings): string {
   const sent = [
     ...(login.kind === 'none' ? [] : [LOGINS[login.kind]]),
     ...(token === null ? [] : ['a token']),
   ];
   return sent.length === 0
-    ? 'the server requires credentials: --creds, --nkey, --user and --password, or a context'
+    ? `the server requires credentials: ${names.credentials}`
     : `the server refuses these credentials (${sent.join(' and ')})`;
 }
 
@@ -92,6 +97,7 @@ function refusalOfLogin({ login, token }: Settings): string {
  * With TLS 1.3, a server that wants a client certificate disconnects after a successful handshake.
  */
 function hintOf(settings: Settings): string {
+  const { names = FLAGS } = settings;
   const isBare = tlsOf(settings) !== null && settings.tlsCert === null;
-  return isBare ? '; if it requires a client certificate: --tlscert and --tlskey' : '';
+  return isBare ? `; if it requires a client certificate: ${names.certificate}` : '';
 }

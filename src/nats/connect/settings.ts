@@ -13,6 +13,9 @@ import { readContext, selectedContext, type NatsContext } from './contexts.js';
 import { pathOf } from './credential-sources.js';
 import { resolveLogin, type Who } from './login.js';
 
+/** How the user sets what an error advises. */
+export type SettingNames = Readonly<Record<'authority' | 'certificate' | 'credentials', string>>;
+
 export interface Settings extends Who {
   /** Urls without credentials, at least one. */
   readonly servers: readonly string[];
@@ -27,6 +30,8 @@ export interface Settings extends Who {
   readonly apiPrefix: string;
   readonly inboxPrefix: string | null;
   readonly timeoutMs: number;
+  /** Default: the flags of the commands. */
+  readonly names?: SettingNames;
 }
 
 const SERVER_DEFAULT = 'nats://127.0.0.1:4222';
