@@ -230,10 +230,8 @@ export class TestedStream {
 
   /** For a mirror: the sequences of its origin's markers that its filter excludes. */
   get excludedMarkers(): Set<number> {
-    const read = [...(this.origin?.markers ?? [])];
-    return new Set(
-      read.flatMap(([seq, { subject }]) => (this.#selections[0]!.selects(subject) ? [] : seq)),
-    );
+    const read = [...(this.origin?.markers.keys() ?? [])];
+    return new Set(read.filter((seq) => this.#mirroredMarker(seq)?.subject === null));
   }
 
   /** The markers that were read, for a mirror also in its origin. */

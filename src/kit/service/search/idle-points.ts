@@ -5,7 +5,7 @@ import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
 import type { Goal, Point, PointFinder } from './goal.js';
-import { isTurnedDown, pathsOf } from './paths.js';
+import { mayShowNoHarm, pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn, sitesIn, sourcesIn } from './sites.js';
 import { clientsIn, workPoint } from './work-points.js';
@@ -274,8 +274,7 @@ export function idleBefore(
 
 /** The test's messages that have a duplicate, or that a service rejects or gives up. */
 export function unusualNumbers({ services, sends }: Baseline): Set<number | undefined> {
-  const isUnusual = (step: Step): boolean => step.among !== undefined || isTurnedDown(step);
   return new Set(
-    services.flatMap(({ steps }) => steps.filter(isUnusual)).map(numbersOf(services, sends)),
+    services.flatMap(({ steps }) => steps.filter(mayShowNoHarm)).map(numbersOf(services, sends)),
   );
 }

@@ -73,6 +73,11 @@ export function isTurnedDown({ kind, rejection, isTerminatedDownstream = false }
   return kind === 'term' || rejection !== undefined || isTerminatedDownstream;
 }
 
+/** Whether nobody may miss the message of this step: it has a duplicate, or is turned down. */
+export function mayShowNoHarm(step: Step): boolean {
+  return step.among !== undefined || isTurnedDown(step);
+}
+
 /**
  * Marks the ends of the messages that a later service of a pipeline terminates. A publish counts for the message that ends next.
  *

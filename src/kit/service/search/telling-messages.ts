@@ -8,7 +8,7 @@ import type { Circumstances } from './circumstances.js';
 import type { FaultPoint } from './fault-point.js';
 import { isOutage } from './faults.js';
 import type { Situations } from './injection.js';
-import { isTurnedDown, newInputsIn } from './paths.js';
+import { isTurnedDown, mayShowNoHarm, newInputsIn } from './paths.js';
 
 type Seen = Pick<Circumstances, 'beganMs' | 'inHand' | 'inShutdown' | 'afterNotice'>;
 
@@ -23,9 +23,7 @@ export function tellingMet(
   for (const { name, steps: known } of services) {
     if (name !== (point.service ?? name)) continue;
     const instances = new Set(known.map(({ service }) => service));
-    const mute = new Set(
-      known.filter((step) => step.among !== undefined || isTurnedDown(step)).map(keyOf),
-    );
+    const mute = new Set(known.filter(mayShowNoHarm).map(keyOf));
     // Otherwise no trial could do better, and a pass names the duplicates of each kind.
     if (inputsIn(known).every((step) => mute.has(keyOf(step)))) continue;
     const isOwn = ({ service }: Step): boolean => instances.has(service);
