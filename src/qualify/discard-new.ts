@@ -3,12 +3,11 @@
  * and `max_age` remove the evidence before a reading, so the reports of its replicas decide.
  */
 import { getOrInsert, maxOf } from '../base/collections.js';
-import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { FULL_REFUSAL, limitOf, mayRefuse } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import { bytesOf, type Published, type Refused } from './ledger.js';
-import { RECORD_BYTES, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
+import { configsIn, RECORD_BYTES, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
 import { countBelow, reportsIn, type Sighting, type Sightings } from './sightings.js';
 import { shareOf, type Obstacle } from './symptoms.js';
 
@@ -49,7 +48,7 @@ function refusedWithRoom(history: History): Obstacle[] {
       const bytes = (report.bytes ?? Infinity) + 2 * added.bytes + ofMessage;
       const ofSubject = Math.min(count, mostOn(message, report) + 1);
       const usage = { messages: count, bytes, ofSubject, ofMessage };
-      return !configsBy(refusedMs, history).some((config) => mayRefuse(config, usage));
+      return !configsIn(history.periods, 0, refusedMs).some((config) => mayRefuse(config, usage));
     };
     const reports = reportsAt(sentMs);
     return isCalm(sentMs, refusedMs, history) && reports.length > 0 && reports.every(leavesRoom);
@@ -65,7 +64,7 @@ function refusedWithRoom(history: History): Obstacle[] {
 function takenWithoutRoom(history: History): Obstacle[] {
   const reportsAt = reportsIn(history.sightings);
   // A stream that is over a lowered limit still takes a message that replaces another.
-  const mayReplace = configsBy(Infinity, history).some(
+  const mayReplace = configsIn(history.periods, 0, Infinity).some(
     (config) =>
       config['allow_rollup_hdrs'] === true || limitOf(config, 'max_msgs_per_subject') < Infinity,
   );
@@ -75,7 +74,7 @@ function takenWithoutRoom(history: History): Obstacle[] {
   ] as const;
   return fields.flatMap(([key, field]): Obstacle[] => {
     const isOver = ({ atMs }: Sighting): boolean => {
-      const limits = configsBy(atMs, history, mayReplace ? -Infinity : atMs).map((config) =>
+      const limits = configsIn(history.periods, mayReplace ? 0 : atMs, atMs).map((config) =>
         config['discard'] === 'new' ? limitOf(config, key) : Infinity,
       );
       const exceeds = (report: Sighting): boolean => (report[field] ?? 0) > maxOf(limits);
@@ -145,13 +144,6 @@ function prefixesOf(messages: readonly Published[]): (seq: number) => number {
   const highest = [0];
   for (const { seq } of messages) highest.push(Math.max(highest.at(-1)!, seq ?? 0));
   return (seq) => countBelow(highest, highest[countBelow(highest, seq + 1) - 1] ?? 0);
-}
-
-/** Those that a replica can have applied between two times. */
-function configsBy(atMs: number, { periods }: History, sinceMs = -Infinity): Json[] {
-  return periods
-    .filter(({ fromMs, untilMs }) => fromMs <= atMs && sinceMs <= untilMs)
-    .map(({ facts }) => facts.config);
 }
 
 function isCalm(fromMs: number, untilMs: number, { disturbances }: History): boolean {

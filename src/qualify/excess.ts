@@ -4,7 +4,13 @@ import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { isInMemory, limitOf, refusingLimits } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
-import { appliedFromMs, EXPIRY_GRACE_MS, RECORD_BYTES, type LimitPeriod } from './limits.js';
+import {
+  appliedFromMs,
+  configsIn,
+  EXPIRY_GRACE_MS,
+  RECORD_BYTES,
+  type LimitPeriod,
+} from './limits.js';
 import type { Copy } from './losses.js';
 import type { ReportedCopy } from './misreports.js';
 import type { Sighting, Sightings } from './sightings.js';
@@ -215,7 +221,5 @@ function configsAt(
   { sentMs, acknowledgedMs = Infinity }: Published,
   periods: readonly LimitPeriod[],
 ): Json[] {
-  return periods
-    .filter((each) => sentMs <= each.untilMs && appliedFromMs(each, sentMs) <= acknowledgedMs)
-    .map(({ facts }) => facts.config);
+  return configsIn(periods, sentMs, acknowledgedMs);
 }

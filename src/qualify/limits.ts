@@ -3,7 +3,7 @@
  * ledger and from the configurations that the stream had. A server's reports can only make them later.
  */
 import { getOrInsert, maxOf, minOf } from '../base/collections.js';
-import { numberOf } from '../base/json.js';
+import { numberOf, type Json } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
 import type { Span } from './disturbances.js';
@@ -151,13 +151,12 @@ export function removalsOf(
     // Such a stream refuses the new message. It only removes what came under a higher limit.
     const kept = keptPerSubject(facts);
     const higher = periods.slice(0, nth).filter((earlier) => keptPerSubject(earlier.facts) > kept);
-    const pushesUntilMs =
-      facts.config['discard_new_per_subject'] === true
-        ? maxOf([-1, ...higher.map((earlier) => earlier.untilMs)])
-        : Infinity;
+    const mayPush = (atMs: number): boolean =>
+      facts.config['discard_new_per_subject'] !== true ||
+      higher.some((earlier) => mayApply(earlier, Math.max(atMs, earlier.fromMs)));
     for (const [at, by] of replaced[nth]!) {
       // A replica that catches up stores what has expired, and then applies this limit to it.
-      const goneMs = arrivalsMs[by]! <= pushesUntilMs ? 0 : removals[at]!.asOldestMs;
+      const goneMs = mayPush(arrivalsMs[by]!) ? 0 : removals[at]!.asOldestMs;
       note('fromSubjectMs', at, Math.max(arrivalsMs[by]!, goneMs));
       removals[at]!.replacedBy = Math.min(removals[at]!.replacedBy, by);
     }
@@ -169,6 +168,21 @@ export function removalsOf(
 export function appliedFromMs(period: LimitPeriod, dueMs: number): number {
   if (dueMs > period.untilMs) return Infinity;
   return lapseAt(period, dueMs)?.untilMs ?? Math.max(dueMs, period.fromMs);
+}
+
+/** Whether a server can have applied these limits at a time, or between two. */
+function mayApply(period: LimitPeriod, fromMs: number, untilMs = fromMs): boolean {
+  const atMs = appliedFromMs(period, fromMs);
+  return atMs < Infinity && atMs <= untilMs;
+}
+
+/** The configurations that a server can have applied at a time, or between two. */
+export function configsIn(
+  periods: readonly LimitPeriod[],
+  fromMs: number,
+  untilMs = fromMs,
+): Json[] {
+  return periods.filter((each) => mayApply(each, fromMs, untilMs)).map(({ facts }) => facts.config);
 }
 
 /** The latest time up to `atMs` at which a server can have applied its limits. */
@@ -293,10 +307,8 @@ function* pushedFromSubject(
 export function markerLivesMs(periods: readonly LimitPeriod[], storedMs: number | null): number[] {
   const writing = periods.filter(writesMarkers);
   const current = writing.filter(
-    ({ fromMs, untilMs }) =>
-      storedMs !== null &&
-      fromMs - CLOCK_SLACK_MS <= storedMs &&
-      storedMs <= untilMs + CLOCK_SLACK_MS,
+    (each) =>
+      storedMs !== null && mayApply(each, storedMs - CLOCK_SLACK_MS, storedMs + CLOCK_SLACK_MS),
   );
   return (current.length > 0 ? current : writing).map(
     ({ facts }) => 1_000 * Math.floor(numberOf(facts.config['subject_delete_marker_ttl']) / 1e9),

@@ -38,6 +38,8 @@ interface Revision {
   readonly lapses: Lapses;
   /** By server: the further times in which it and the leader had a later one. */
   readonly lapsesOn: Map<string, Lapses>;
+  /** The servers that had a later one at its first lapse. */
+  present?: readonly string[];
 }
 
 class Lapses {
@@ -118,10 +120,6 @@ export class Revisions {
     return this.#all
       .filter(({ config }) => replicasOf(config) === 1)
       .map(({ fromMs, untilMs }) => ({ fromMs, untilMs: untilMs ?? Infinity }));
-  }
-
-  since(fromMs: number): StreamConfig[] {
-    return configsOf(this.#since(fromMs));
   }
 
   periods(nowMs: number): LimitPeriod[] {
@@ -219,7 +217,7 @@ export class Revisions {
     const isApplied = updated.length === copies.length;
     const downMs = isApplied ? monitor.restWasDownMs : null;
     const leader = monitor.leaderOf(this.#name) ?? '';
-    const spared = updated.includes(leader) ? updated : [];
+    const outdated = copies.flatMap(([server]) => (updated.includes(server) ? [] : server));
     for (const revision of ending) {
       if (isApplied && monitor.answersEverywhere) {
         revision.untilMs = Date.now();
@@ -229,6 +227,13 @@ export class Revisions {
         continue;
       }
       revision.lapses.note(downMs);
+      if (downMs !== null) revision.present ??= updated;
+      // These keep the update through an election and through their own restart.
+      const present = (revision.present ?? []).filter((server) => !outdated.includes(server));
+      const spared = [
+        ...(updated.includes(leader) ? updated : []),
+        ...(leader === '' || present.includes(leader) ? present : []),
+      ];
       for (const server of new Set([...spared, ...revision.lapsesOn.keys()]))
         getOrInsert(revision.lapsesOn, server, () => new Lapses()).note(
           spared.includes(server) ? Date.now() : null,

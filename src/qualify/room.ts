@@ -9,7 +9,13 @@ import { discardsOld } from '../verify/retention.js';
 import { factsOfConfig, FULL_REFUSAL, limitOf, mayRefuse, refusingLimits } from './config.js';
 import type { Usage } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
-import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
+import {
+  configsIn,
+  MARKER_BYTES,
+  RECORD_BYTES,
+  RECORD_BYTES_MAX,
+  type LimitPeriod,
+} from './limits.js';
 import type { Draft } from './publisher.js';
 import { reportsIn } from './sightings.js';
 import type { TestedStream } from './stream.js';
@@ -38,10 +44,7 @@ function sizeMaxOf(config: Json): number {
 }
 
 function fits(periods: readonly LimitPeriod[], size: number, atMs: number): boolean {
-  return periods.every(
-    ({ facts, fromMs, untilMs }) =>
-      atMs < fromMs || atMs > untilMs || size <= sizeMaxOf(facts.config),
-  );
+  return configsIn(periods, atMs).every((config) => size <= sizeMaxOf(config));
 }
 
 export class Room {
@@ -211,10 +214,7 @@ export class Room {
           ofSubject: Math.min(messages, stored) + 1,
           ofMessage,
         };
-        return periods.some(
-          ({ facts, fromMs, untilMs }) =>
-            fromMs <= sentMs && sentMs <= untilMs && mayRefuse(facts.config, usage),
-        );
+        return configsIn(periods, sentMs).some((config) => mayRefuse(config, usage));
       });
     return new Set(
       publisher.refused.flatMap(({ message, response }) =>

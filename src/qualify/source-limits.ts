@@ -3,11 +3,12 @@
  * removes the oldest first, a source keeps its order, and only `max_age` or an update leaves room behind.
  */
 import { countsBy, maxOf, sumOf } from '../base/collections.js';
+import { numberOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
 import { limitOf } from './config.js';
 import { mergedSubjects } from './copied-markers.js';
 import type { Published } from './ledger.js';
-import { CLOCK_SLACK_MS, writesMarkers, type LimitPeriod } from './limits.js';
+import { CLOCK_SLACK_MS, MARKER_BYTES, writesMarkers, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import { recordBytesIn } from './source-counts.js';
 import type { SourcesExpectation } from './sources.js';
@@ -23,12 +24,14 @@ export function removalOf(expectation: SourcesExpectation, copy: Copy | null): R
   const known = hasMarkers ? null : copy;
   const got = countsBy(all, subjectOf);
   const left = known === null ? got : countsBy(remainingOf(all, known), subjectOf);
-  const wasFull = periods.some((period) => mayHavePushed(period, all, expectation, known));
+  const markers = markersOf(expectation, all.length);
+  const wasFull = periods.some((period) =>
+    mayHavePushed(period, all, markers.all, expectation, known),
+  );
   // The marker of one subject also rolls up the others that are merged with it.
-  const rollsUp =
-    hasMarkers && periods.some((each) => each.facts.allowsRollup || writesMarkers(each));
-  const rolledUp = mergedSubjects(
-    rollsUp ? all.map((message) => ({ message, subject: subjectOf(message) })) : [],
+  const rollsUp = periods.some((each) => each.facts.allowsRollup || writesMarkers(each));
+  const merged = mergedSubjects(
+    hasMarkers ? all.map((message) => ({ message, subject: subjectOf(message) })) : [],
   );
   return (kept) => {
     /** By subject, and under null for all: the lowest sequence of the source that is still held. */
@@ -39,24 +42,42 @@ export function removalOf(expectation: SourcesExpectation, copy: Copy | null): R
     return (message, seq) => {
       const subject = subjectOf(message);
       const isBefore = (key: string | null): boolean => seq < (oldest.get(key) ?? Infinity);
+      const marked = merged.has(subject) ? markers.on(subject) : 0;
       const isReplaced = (limit: number): boolean =>
-        limit > 0 && got.get(subject)! > limit && (left.get(subject) ?? 0) >= limit;
+        limit > 0 &&
+        got.get(subject)! + marked > limit &&
+        (left.get(subject) ?? 0) + marked >= limit;
       const isDue = ({ facts: { maxAgeMs, maxPerSubject }, untilMs }: LimitPeriod): boolean =>
         (maxAgeMs > 0 && message.sentMs + maxAgeMs - CLOCK_SLACK_MS <= untilMs) ||
         (isBefore(subject) && isReplaced(maxPerSubject));
       return (
         (wasFull && isBefore(null)) ||
-        (rolledUp.has(subject) && isBefore(subject)) ||
+        (rollsUp && merged.has(subject) && isBefore(subject)) ||
         periods.some(isDue)
       );
     };
   };
 }
 
+/** How many delete markers can have taken room: those that were read, and the sequences that were not. */
+function markersOf(
+  { hasMarkers, markers, sightings, strays, periods }: SourcesExpectation,
+  messages: number,
+): { all: number; on: (subject: string | null) => number } {
+  if (!hasMarkers) return { all: 0, on: () => 0 };
+  const read = [...(markers?.values() ?? [])];
+  const last = maxOf(Array.from(sightings.values(), (own) => own.at(-1)?.last ?? 0));
+  const stored = last + 1 - (numberOf(periods[0]!.facts.config['first_seq']) || 1);
+  const unread = Math.max(0, Math.min(messages, stored - strays.size) - read.length);
+  const counts = countsBy(read, ({ subject }): string | null => subject);
+  return { all: read.length + unread, on: (subject) => (counts.get(subject) ?? 0) + unread };
+}
+
 /** Whether `max_msgs` or `max_bytes` can have removed a message. Then the copy is still full. */
 function mayHavePushed(
   period: LimitPeriod,
   all: readonly Published[],
+  markers: number,
   { periods, subjectOf, sightings }: SourcesExpectation,
   copy: Copy | null,
 ): boolean {
@@ -65,14 +86,8 @@ function mayHavePushed(
   const isOver = (messages: number, bytes: number): boolean =>
     (facts.maxMessages > 0 && messages > facts.maxMessages) ||
     (facts.maxBytes > 0 && bytes > facts.maxBytes);
-  if (
-    !discardsOld(facts) ||
-    !isOver(
-      all.length,
-      sumOf(sizes, (size) => size),
-    )
-  )
-    return false;
+  const most = sumOf(sizes, (size) => size) + markers * MARKER_BYTES;
+  if (!discardsOld(facts) || !isOver(all.length + markers, most)) return false;
   const latest = copy && sightings.get(copy.server)?.at(-1);
   const perSubject = periods.map((each) => limitOf(each.facts.config, 'max_msgs_per_subject'));
   const isLowered = perSubject.some((limit, at) => limit < (perSubject[at - 1] ?? 0));

@@ -170,7 +170,7 @@ export class TestedStream {
       ...shared,
       stream: this.name,
       configs: () => this.revisions.configs,
-      configsSince: (fromMs) => this.revisions.since(fromMs),
+      periods: () => this.periods(Infinity),
       prng: prng.fork(label),
       ledger: this.ledger,
       publisher: this.publisher,

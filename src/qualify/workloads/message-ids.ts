@@ -7,7 +7,7 @@ import { maxOf, minOf, spread } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.js';
-import { EXPIRY_GRACE_MS } from '../limits.js';
+import { EXPIRY_GRACE_MS, type LimitPeriod } from '../limits.js';
 import type { Published } from '../ledger.js';
 import type { Sent } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
@@ -69,7 +69,7 @@ class MessageIds implements Client {
   }
 
   #knownUntilMs(storedMs: number): number {
-    return storedMs + minOf(this.#context.configsSince(storedMs).map(windowMsOf));
+    return minOf(this.#context.periods().map((period) => forgottenMs(period, storedMs)));
   }
 
   audit(seen: Seen): Obstacle[] {
@@ -229,6 +229,14 @@ class MessageIds implements Client {
       return isHeld || this.#hasToKnow(first, second) ? [[first.seq, second.seq]] : [];
     });
   }
+}
+
+/** When this configuration can first make a server forget an id. One that was down starts its timer when it returns. */
+function forgottenMs({ facts, untilMs, lapses = [] }: LimitPeriod, storedMs: number): number {
+  if (storedMs > untilMs) return Infinity;
+  const lapse = lapses.at(-1);
+  const returnedMs = lapse !== undefined && lapse.fromMs < storedMs ? lapse.untilMs : 0;
+  return Math.max(storedMs, returnedMs) + windowMsOf(facts.config);
 }
 
 function storedMsOf({ attempts }: Id): number | undefined {

@@ -5,7 +5,7 @@
 import { maxOf } from '../../base/collections.js';
 import { numberOf } from '../../base/json.js';
 import type { Published } from '../ledger.js';
-import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS } from '../limits.js';
+import { CLOCK_SLACK_MS, configsIn, EXPIRY_GRACE_MS } from '../limits.js';
 import { Deck } from './deck.js';
 import { ownSubject, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Workload } from './workload.js';
@@ -52,11 +52,11 @@ class TimeToLive implements Client {
   }
 
   overdueMs(message: Published): number {
-    const { configsSince, disturbances } = this.#context;
+    const { periods, disturbances } = this.#context;
     const seconds =
       message.sentMs < disturbances.overMs ? undefined : this.#shortLived.get(message);
     const markerMs = maxOf(
-      configsSince(message.sentMs)
+      configsIn(periods(), message.sentMs, Infinity)
         .filter((each) => each['max_msgs_per_subject'] !== 1)
         .map((each) => numberOf(each['subject_delete_marker_ttl']) / 1e6),
     );

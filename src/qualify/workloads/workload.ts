@@ -11,6 +11,7 @@ import type { Disturbances } from '../disturbances.js';
 import type { Inventory } from '../inventory.js';
 import type { Identify, Ledger, Published } from '../ledger.js';
 import type { Copy } from '../losses.js';
+import type { LimitPeriod } from '../limits.js';
 import type { Publisher } from '../publisher.js';
 import type { Obstacle } from '../symptoms.js';
 
@@ -28,8 +29,8 @@ export interface Context {
   readonly stream: string;
   /** Every configuration that the stream may have had, from the first on. */
   readonly configs: () => readonly StreamConfig[];
-  /** Those that can have been in force since that time. */
-  readonly configsSince: (fromMs: number) => readonly StreamConfig[];
+  /** When each of them can have been in force. */
+  readonly periods: () => readonly LimitPeriod[];
   readonly admin: JetStreamAdmin;
   readonly inventory: Inventory;
   readonly disturbances: Disturbances;

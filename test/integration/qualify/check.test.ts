@@ -184,6 +184,12 @@ describe('limits', () => {
     ],
     ['a subject that refuses messages removes none', [refusing(1), refusing(1)], [9, 10], ['lost']],
     ['unless its limit is lowered', [refusing(5), refusing(1)], [9, 10], []],
+    [
+      'nor if the server with the old one is down',
+      [{ ...refusing(5), lapses: [{ fromMs: 5 * SECOND, untilMs: END_MS }] }, refusing(1)],
+      [9, 10],
+      ['lost'],
+    ],
     ['and none for a later message', [refusing(5, 5 * SECOND), refusing(1)], [9, 10], ['lost']],
   ])('%s', (_, periods, seqs, symptoms) => {
     expect(symptomsOf(check(published, [holding(published, seqs)], { periods }))).toEqual(symptoms);

@@ -30,7 +30,7 @@ function contextOf({ config = {}, subject = KEY, takes = '', stays = true }): Co
   };
   return {
     configs: () => [{ name: 'S', subjects: ['s.*'], subject_delete_marker_ttl: 25e9 }, config],
-    configsSince: () => [config],
+    periods: () => [{ facts: { config }, fromMs: 0, untilMs: Infinity }],
     admin: { lastMessage: () => marker, messageAt: () => Promise.resolve(stays ? marker : null) },
     disturbances: { areOn: false, overMs: 0 },
     identify: () => undefined,

@@ -17,10 +17,9 @@ it('an id that came twice at once was called a duplicate, and is new when it com
     const message = { id: count, seq: answer ? null : count, sentMs: 0, acknowledgedMs: 0 };
     return { message, duplicateOf: null, failure: null, ...answer };
   };
-  const configs = (): object[] => [{}];
   const client = messageIds.clientOf({
-    configs,
-    configsSince: configs,
+    configs: () => [{}],
+    periods: () => [{ facts: { config: {} }, fromMs: 0, untilMs: Infinity }],
     disturbances: { areOn: false },
     mayLackMessages: () => false,
     publisher: { send, nextSubject: () => 'a' },
@@ -31,4 +30,28 @@ it('an id that came twice at once was called a duplicate, and is new when it com
   expect(await client.audit(seen as never)).toContainEqual(
     expect.objectContaining({ symptom: 'lost', parts: ['duplicates'], amount: 1 }),
   );
+});
+
+it.each([
+  ['was down', [{ fromMs: 0, untilMs: 40_000 }], ['duplicated']],
+  ['ran', [], []],
+])('an id is stored again after an old window whose server %s', async (_, lapses, symptoms) => {
+  const messages = [1_000, 30_000].map((atMs, id) => {
+    return { id, seq: id + 1, sentMs: atMs, acknowledgedMs: atMs };
+  });
+  const client = messageIds.clientOf({
+    periods: () => [
+      { facts: { config: { duplicate_window: 20e9 } }, fromMs: 0, untilMs: 41_000, lapses },
+      { facts: { config: {} }, fromMs: 0, untilMs: Infinity },
+    ],
+    disturbances: { areOn: true },
+    prng: { chance: () => true, pick: (_: string, [first]: unknown[]) => first },
+    publisher: {
+      send: () => ({ message: messages.shift(), duplicateOf: null, failure: null }),
+      nextSubject: () => 'a',
+    },
+  } as never);
+  while (messages.length > 0) await client.load!.step();
+  const seen = { held: new Map(), seqOf: ({ seq }: Published) => seq, removedMs: () => Infinity };
+  expect((await client.audit(seen as never)).map(({ symptom }) => symptom)).toEqual(symptoms);
 });
