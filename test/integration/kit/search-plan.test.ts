@@ -4,11 +4,13 @@ import type { TimedStep } from '../../../src/kit/service/proxy/traffic.js';
 import { attemptsAt, lastResort } from '../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../src/kit/service/search/baseline.js';
 import {
+  givenUpDownstream,
   idleInstances,
   kindsMissingIn,
   mergedSites,
   repliesInParts,
 } from '../../../src/kit/service/search/blind-spots.js';
+import { withTermsDownstream } from '../../../src/kit/service/search/downstream.js';
 import { Coverage } from '../../../src/kit/service/search/coverage.js';
 import type { FaultPoint, ServiceFault } from '../../../src/kit/service/search/fault-point.js';
 import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';
@@ -16,7 +18,6 @@ import {
   deliveryName,
   newInputsIn,
   withOccurrences,
-  withTermsDownstream,
 } from '../../../src/kit/service/search/paths.js';
 import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
@@ -1704,17 +1705,44 @@ describe('a partition', () => {
     expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 5 });
   });
 
-  it('passes over a message whose result another service terminates', () => {
-    const messages = ending('aaaaaaaaa');
-    const result = { label: 'seq 1 of OUT', subject: 'out', stream: 'OUT', seq: 1, isLost: false };
-    const all: TimedStep[] = [
-      ...stepsOf(messages),
-      { ...result, service: 'shop', kind: 'publishAck', atMs: 22 },
-      { ...result, service: 'books', kind: 'term', atMs: 27 },
+  /** A publish of shop, and the end of that message in another service. */
+  function resultAt(atMs: number, kind: 'term' | 'nak' | 'ack' = 'term', lateMs = 1): TimedStep[] {
+    const result = {
+      label: `seq ${atMs} of OUT`,
+      subject: 'out',
+      stream: 'OUT',
+      seq: atMs,
+      isLost: false,
+    };
+    return [
+      { ...result, service: 'shop', kind: 'publish', atMs },
+      { ...result, service: 'shop', kind: 'publishAck', atMs: atMs + lateMs },
+      { ...result, service: 'books', kind, atMs: atMs + 5 },
     ];
-    const marked = withTermsDownstream(all.sort((one, other) => one.atMs - other.atMs));
-    const steps = marked.filter(({ service }) => service === 'shop');
-    expect(pointsOf(baselineOf(messages, { steps }), 'partition')).toMatchObject([{ nth: 2 }]);
+  }
+  const audits = Array.from({ length: 9 }, (_, at) => resultAt(10 * at + 1)).flat();
+
+  it.each([
+    ['terminates', resultAt(22), [3]],
+    ['answers only with naks', resultAt(22, 'nak'), [3]],
+    ['terminates before its late acknowledgement', resultAt(22, 'term', 10), [3]],
+    ['terminates beside an event of each message', [...audits, ...resultAt(22)], [3]],
+    ['takes beside such events', [...audits, ...resultAt(22, 'ack')], []],
+  ])('minds a result that another service %s', (_, results, seqs) => {
+    const messages = ending('aaaaaaaaa');
+    const all = [...stepsOf(messages), ...results].sort((one, other) => one.atMs - other.atMs);
+    const steps = withTermsDownstream(all).filter(({ service }) => service === 'shop');
+    expect(steps.filter((step) => step.isTerminatedDownstream).map(({ seq }) => seq)).toEqual(seqs);
+    expect(pointsOf(baselineOf(messages, { steps }), 'partition')).toMatchObject([
+      { nth: 3 - seqs.length },
+    ]);
+  });
+
+  it("a pass names a service that gives up other messages than the test's own", () => {
+    const named = (steps: TimedStep[]): string[] => givenUpDownstream(baselineOf([], { steps }));
+    expect(named(resultAt(1))).toHaveLength(1);
+    expect(named(resultAt(1, 'ack'))).toEqual([]);
+    expect(named(resultAt(1).map((step) => ({ ...step, sentAs: 1 })))).toEqual([]);
   });
 
   it('goes back for such a message', () => {

@@ -4,6 +4,7 @@ import { counted, duration, listed } from '../../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/descriptions.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
+import { givenUpIn } from './downstream.js';
 import { furtherReplies, pathsOf, portSuffix } from './paths.js';
 import { causeRule, groupBy, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
@@ -83,6 +84,17 @@ export function unansweredDeliveries({ services, streams }: Baseline): string[] 
       .filter((site) => pathsOf(site, steps).some(({ isUnanswered }) => isUnanswered))
       .map(({ where }) => `each step of a delivery of ${siteText(where)} that gets no answer`),
   );
+}
+
+/** lockstep cannot follow a message through an outbox, a copy of a stream or handlers that overlap. */
+export function givenUpDownstream({ services }: Baseline): string[] {
+  if (!services.some(({ steps }) => steps.some(({ kind }) => kind === 'publish'))) return [];
+  return services
+    .filter(({ steps }) => givenUpIn(steps).some(({ sentAs }) => sentAs === undefined))
+    .map(
+      ({ name }) =>
+        `each fault at a message whose result ${name} does not give up (search also without those that it does)`,
+    );
 }
 
 /** Any window ends, but an everyday outage outlasts only one that is shorter than the default. */

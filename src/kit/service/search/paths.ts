@@ -78,27 +78,6 @@ export function mayShowNoHarm(step: Step): boolean {
   return step.among !== undefined || isTurnedDown(step);
 }
 
-/**
- * Marks the ends of the messages that a later service of a pipeline terminates. A publish counts for the message that ends next.
- *
- * @param steps  of all services
- */
-export function withTermsDownstream(steps: readonly TimedStep[]): TimedStep[] {
-  const placeOf = ({ stream, seq }: Step): string => `${stream} ${seq}`;
-  const terminated = new Set(steps.filter(({ kind }) => kind === 'term').map(placeOf));
-  /** By instance: the step that finishes its next message. */
-  const nextEnds = new Map<string, Step>();
-  const marked = new Set<Step>();
-  for (const step of steps.toReversed()) {
-    if (step.handling !== undefined) nextEnds.set(step.service, step);
-    const end = nextEnds.get(step.service);
-    if (end === undefined || step.kind !== 'publishAck' || !terminated.has(placeOf(step))) continue;
-    marked.add(end);
-    terminated.add(placeOf(end));
-  }
-  return steps.map((step) => (marked.has(step) ? { ...step, isTerminatedDownstream: true } : step));
-}
-
 /** The replies that follow the first one to the same request. Other code sends the last of them. */
 export function furtherReplies(steps: readonly TimedStep[]): Map<TimedStep, 'middle' | 'last'> {
   const further = new Map<TimedStep, 'middle' | 'last'>();

@@ -229,7 +229,7 @@ function rangeOf(from: number, length: number): number[] {
  * For each step at which its instance had a message in hand, the next step of each source that finished
  * one of those. The earliest comes first. A handler need not await a publish, so its acknowledgement goes by the publish.
  */
-function endsAfter(steps: readonly TimedStep[]): Map<TimedStep, TimedStep[]> {
+export function endsAfter(steps: readonly TimedStep[]): Map<TimedStep, TimedStep[]> {
   const ends = new Map<TimedStep, TimedStep[]>();
   const next = new Map<string, Map<string, TimedStep>>();
   for (const step of steps.toReversed()) {

@@ -275,8 +275,8 @@ function namesAmong(byToken: ReadonlyMap<string, readonly unknown[]>): Set<strin
   return new Set(likely.length <= WORDS_MAX ? likely : []);
 }
 
-export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
+export function groupBy<T, K = string>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
+  const groups = new Map<K, T[]>();
   for (const item of items) getOrInsert(groups, keyOf(item), () => []).push(item);
   return groups;
 }
