@@ -3,7 +3,7 @@
  * replica under its sequence, unless a limit or a client can have removed it. An unanswered message
  * may be stored, but then on all replicas and only once.
  */
-import { getOrInsert } from '../base/collections.js';
+import { getOrInsert, minOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { numberOf } from '../base/json.js';
 import { counted, duration, grouped, groupedRange } from '../base/text.js';
@@ -55,7 +55,7 @@ export interface Checked {
   readonly foreign: readonly SeqRange[];
   /** The earliest time at which the stream's own limits or clients can have removed a sequence. */
   readonly removedMs: (seq: number) => number;
-  /** The same, without the limit for each subject. */
+  /** The same on a leader, without the limit for each subject. */
   readonly expiredMs: (seq: number) => number;
 }
 
@@ -67,13 +67,17 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const hasMarkers = origin?.hasMarkers ?? periods.some(writesMarkers);
   const { entries, foreign } = entriesOf(expectation, found, hasMarkers);
   reportStrays(expectation, copies, found, differences.add);
-  const history = withCopiedMarkers(expectation, entries);
-  const losses = new Losses(entries, history, copies);
+  const lossesWith = (own: History['periods']): Losses =>
+    new Losses(entries, withCopiedMarkers({ ...expectation, periods: own }, entries), copies);
+  const losses = lossesWith(periods);
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
-  const lossesOn = (server: string): Losses => {
-    const own = periodsOn(server, periods);
-    return own === null ? losses : new Losses(entries, { ...history, periods: own }, copies);
-  };
+  const byServer = new Map<string, Losses>();
+  const lossesOn = (server: string): Losses =>
+    getOrInsert(byServer, server, () => {
+      const own = periodsOn(server, periods);
+      return own === null ? losses : lossesWith(own);
+    });
+  const leaders = [...new Set(periods.flatMap((each) => [...(each.leaders ?? [])]))];
   const mayBeRolledUp = rollupRule(hasMarkers ? entries : [], expectation.markers);
   /** By server: how many messages it lacks in the end. */
   const lasting = new Map<string, number>();
@@ -126,7 +130,10 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     hasMarkers,
     foreign: mayHaveMarkers ? [] : foreign,
     removedMs: losses.removedMs,
-    expiredMs: losses.expiredMs,
+    expiredMs: (seq) =>
+      leaders.length === 0
+        ? losses.expiredMs(seq)
+        : minOf(leaders.map((server) => lossesOn(server).expiredMs(seq))),
   };
 }
 

@@ -40,6 +40,8 @@ interface Revision {
   readonly lapsesOn: Map<string, Lapses>;
   /** The servers that had a later one at its first lapse. */
   present?: readonly string[];
+  /** The servers that were seen to lead since it was replaced. */
+  readonly leaders: Set<string>;
 }
 
 class Lapses {
@@ -123,10 +125,11 @@ export class Revisions {
   }
 
   periods(nowMs: number): LimitPeriod[] {
-    return this.#all.map(({ config, fromMs, untilMs, lapses, lapsesOn }) => ({
+    return this.#all.map(({ config, fromMs, untilMs, lapses, lapsesOn, leaders }) => ({
       facts: factsOfConfig(config),
       fromMs,
       untilMs: untilMs ?? nowMs,
+      leaders,
       lapses: lapses.spans,
       lapsesOn: new Map([...lapsesOn].map(([server, { spans }]) => [server, spans])),
     }));
@@ -186,6 +189,7 @@ export class Revisions {
     this.#noteReverted(monitor);
     this.#noteLags(monitor);
     this.#noteScaling(monitor);
+    this.#noteLeader(monitor);
     this.#endOldLimits(monitor);
   }
 
@@ -198,7 +202,7 @@ export class Revisions {
   }
 
   #add(config: StreamConfig, fromMs: number): void {
-    const lapses = { lapses: new Lapses(), lapsesOn: new Map() };
+    const lapses = { lapses: new Lapses(), lapsesOn: new Map(), leaders: new Set<string>() };
     this.#all.push({ config, fromMs, isReplaced: false, untilMs: null, ...lapses });
   }
 
@@ -238,6 +242,13 @@ export class Revisions {
         getOrInsert(revision.lapsesOn, server, () => new Lapses()).note(
           spared.includes(server) ? Date.now() : null,
         );
+    }
+  }
+
+  #noteLeader(monitor: Monitor): void {
+    for (const { leaders } of this.#all.filter(({ isReplaced }) => isReplaced)) {
+      const leader = monitor.leaderOf(this.#name);
+      if (leader !== null) leaders.add(leader);
     }
   }
 

@@ -1096,3 +1096,18 @@ it.each([
     expect([symptomsFrom(2), symptomsFrom(3)]).toEqual([[], ['lost']]);
   },
 );
+
+it.each([
+  ['n1', Infinity],
+  ['n2', 4_750],
+])(
+  'only n2 keeps an old max_age, and %s decides whether a key has expired',
+  (leader, expiredMs) => {
+    const lapsesOn = new Map([['n1', [{ fromMs: 0, untilMs: Infinity }]]]);
+    const periods = [
+      { ...period({ max_age: 5e9 }), lapsesOn, leaders: new Set([leader]) },
+      period({}),
+    ];
+    expect(check(publish(1), [], { periods }).expiredMs(1)).toBe(expiredMs);
+  },
+);
