@@ -11,6 +11,7 @@ import {
   type FaultPoint,
 } from './fault-point.js';
 import { FAULTS, leavesMessage, SERVICE_FAULTS } from './faults.js';
+import { RESPONSES } from './responses.js';
 
 const NAMES = ['service', 'stream', 'consumer', 'subject', 'dependency'] as const;
 const FLAGS = [
@@ -99,15 +100,7 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined && fault !== 'serverRestart')
     throw ruleError('arm', 'only serverRestart chooses a server: leave out server');
   if (point.response !== undefined) {
-    checkChoice('arm: response', point.response, [
-      'noResponders',
-      'error',
-      'noLeader',
-      'noQuorum',
-      'electionEnds',
-      'longElection',
-      'longNoResponders',
-    ]);
+    checkChoice('arm: response', point.response, Object.keys(RESPONSES));
     if (fault !== 'refusePublish')
       throw ruleError('arm', 'only refusePublish chooses a response: leave out response');
   }

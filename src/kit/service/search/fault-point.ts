@@ -81,7 +81,8 @@ export interface FaultPoint {
    * `longNoResponders`: the same for 10 s. `error`: an error of
    * JetStream for that one message and its retries. `noLeader`: no response for that message, and then "no responders"
    * for 10 s. `noQuorum`: no response at all for 10 s. `electionEnds`: "no responders" for that one message
-   * and its retries. `longElection`: the same for 10 s. Each applies to all instances that share the work.
+   * and its retries. `longElection`: the same for 10 s. `dropped`: no response for that one message and its retries,
+   * for 10 s. Each applies to all instances that share the work.
    */
   readonly response?:
     | 'noResponders'
@@ -90,7 +91,8 @@ export interface FaultPoint {
     | 'noQuorum'
     | 'electionEnds'
     | 'longElection'
-    | 'longNoResponders';
+    | 'longNoResponders'
+    | 'dropped';
   /**
    * Of `sigterm`: the messages from `hold` on arrive one by one during the shutdown. Of `rollingRestart`:
    * the first of them arrives after a server's lame-duck notice. Default false.
@@ -126,10 +128,6 @@ export interface FaultPoint {
 /** Whether it waits until the service has no work. */
 export function isAtRest({ at, quiet }: FaultPoint): boolean {
   return at === 'idle' || at === 'ready' || quiet !== undefined;
-}
-
-export function isLongRefusal({ response }: FaultPoint): boolean {
-  return ['noLeader', 'noQuorum', 'longElection', 'longNoResponders'].includes(response ?? '');
 }
 
 /** The options of `nats.arm()`. */

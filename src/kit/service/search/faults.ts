@@ -206,7 +206,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'one publish gets no response, and the others of all its instances "no responders" for 10 s. ' +
       'In a fourth (`no quorum`) none gets a response for 10 s, as if that leader had lost its quorum. ' +
       'In a fifth (`for long`) all get "no responders" for 10 s. ' +
-      'If the handler publishes on that kind of subject again, a sixth (`only that message`) has "no responders" for one message and its retries, for 10 s where the fifth applies.',
+      'If the handler publishes on that kind of subject again, a sixth (`only that message`) has "no responders" for one message and its retries, for 10 s where the fifth applies. ' +
+      'There a seventh (`dropped`) gives them no response.',
     shows:
       'The connection stayed open, and a request was refused or left unanswered. A pass counts them.',
     finds:

@@ -3,17 +3,13 @@ import { createPrng } from '../../../base/prng.js';
 import { backlogGoals } from './backlog.js';
 import type { Baseline } from './baseline.js';
 import { holdsPartOfItsBatch } from './batches.js';
-import {
-  isLongRefusal,
-  type ArmOptions,
-  type FaultPoint,
-  type ServiceFault,
-} from './fault-point.js';
+import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers, leavesMessage } from './faults.js';
 import { goalsWith, type Goal } from './goal.js';
 import { withHold } from './holds.js';
 import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
+import { responseOf } from './responses.js';
 import { groupBy } from './sites.js';
 
 export interface PlannedTrial {
@@ -115,7 +111,7 @@ function withoutRepeats(trials: readonly PlannedTrial[]): PlannedTrial[] {
 }
 
 function awaitsTimeOut(point: FaultPoint): boolean {
-  return isLongRefusal(point) || point.staysOpen === true;
+  return responseOf(point).isLong || point.staysOpen === true;
 }
 
 export function isSlow(fault: ServiceFault): boolean {

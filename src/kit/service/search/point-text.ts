@@ -1,16 +1,7 @@
 /** A fault point as words, and as a line of code. */
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { triggerOf } from './faults.js';
-
-const RESPONSES = {
-  noResponders: '',
-  longNoResponders: 'for long',
-  error: 'error response',
-  noLeader: 'no leader',
-  noQuorum: 'no quorum',
-  electionEnds: 'only that message',
-  longElection: 'only that message, for long',
-};
+import { responseOf } from './responses.js';
 
 /** `killBeforeAck (worker, JOBS, ack 3)`. */
 export function pointText(point: FaultPoint): string {
@@ -37,7 +28,7 @@ export function pointText(point: FaultPoint): string {
     subject,
     moment,
     other,
-    RESPONSES[point.response ?? 'noResponders'],
+    responseOf(point).label,
     server && `${server} server`,
     point.quiet && `quiet for ${point.quiet}`,
     point.amidMessages === true && 'amid messages',

@@ -18,6 +18,7 @@ export function withEachResponse(find: PointFinder): PointFinder {
     const followed = goals.filter(({ points }) =>
       isFollowedInHandler(points[0]!, setting.baseline),
     );
+    const both = followed.filter((goal) => long.includes(goal));
     return [
       ...goals,
       ...goalsWith({ response: 'error' }, goals),
@@ -25,10 +26,8 @@ export function withEachResponse(find: PointFinder): PointFinder {
         { response: 'electionEnds' },
         followed.filter((goal) => !long.includes(goal)),
       ),
-      ...goalsWith(
-        { response: 'longElection' },
-        followed.filter((goal) => long.includes(goal)),
-      ),
+      ...goalsWith({ response: 'longElection' }, both),
+      ...goalsWith({ response: 'dropped' }, both),
       ...goalsWith({ response: 'longNoResponders' }, long),
       ...goalsWith({ response: 'noLeader' }, long),
       ...goalsWith({ response: 'noQuorum' }, long),

@@ -105,6 +105,11 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       checks: 'results',
       says: "response: 'longElection'",
     },
+    {
+      mistake: 'ignores a time-out before a second publish',
+      checks: 'results',
+      says: "response: 'dropped'",
+    },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
     {
       mistake: 'waits long, and retries for three seconds',

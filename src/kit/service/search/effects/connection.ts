@@ -5,7 +5,6 @@ import { passes } from '../../../../io/waits.js';
 import { matches } from '../../../../verify/selection.js';
 import type { Refusal as Rule } from '../../proxy/client-observer.js';
 import type { Step, TimedStep } from '../../proxy/traffic.js';
-import { isLongRefusal } from '../fault-point.js';
 import {
   asHarness,
   missed,
@@ -15,6 +14,7 @@ import {
   type Observed,
   type Proof,
 } from '../injection.js';
+import { responseOf } from '../responses.js';
 import { withoutIds } from '../sites.js';
 import { cameAgain } from './redelivery.js';
 
@@ -111,11 +111,9 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { service, step, point, parts } = on;
   const { subject, label } = step!;
   const pattern = point.subject ?? withoutIds(subject);
-  const isOutage = isLongRefusal(point);
+  const { isLong: isOutage, isForOne, unanswered } = responseOf(point);
   const forMs = isOutage ? OUTAGE_MS : REFUSED_FOR_MS;
   const untilMs = Date.now() + forMs;
-  // If the handler's next publish failed too, its retry would repair an error that it has ignored.
-  const isForOne = ['error', 'electionEnds', 'longElection'].includes(point.response ?? '');
   const refusal: Rule = {
     fits: isForOne ? repeatsOf(label) : (each) => matches(pattern, each.subject),
     untilMs,
@@ -127,9 +125,8 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
     ({ proxies }) => proxies.observer,
   );
   for (const [at, observer] of observers.entries()) {
-    const unanswered =
-      point.response === 'noQuorum' ? Infinity : Number(point.response === 'noLeader' && at === 0);
-    observer.refuse({ ...refusal, unanswered });
+    const counts = { none: 0, first: Number(at === 0), all: Infinity };
+    observer.refuse({ ...refusal, unanswered: counts[unanswered] });
   }
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
   await passes(forMs, parts.signal);
@@ -166,6 +163,7 @@ export function refusedOnOpenConnection({ refused }: Refusal, { point }: Injecti
     longElection: `${attempts} of one message refused in ${length}`,
     error: `${attempts} refused as "${ERROR.description}"`,
     noLeader: `1 attempt unanswered and ${refused - 1} refused in ${length}`,
+    dropped: `${attempts} of one message unanswered in ${length}`,
     noQuorum: `${attempts} unanswered in ${length}`,
   }[point.response ?? 'noResponders'];
   return refused > 0
