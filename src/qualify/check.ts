@@ -77,7 +77,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
       const own = periodsOn(server, periods);
       return own === null ? losses : lossesWith(own);
     });
-  const leaders = [...new Set(periods.flatMap((each) => [...(each.leaders ?? [])]))];
+  const leaders = [...(periods[0]?.leaders ?? [])];
   const mayBeRolledUp = rollupRule(hasMarkers ? entries : [], expectation.markers);
   /** By server: how many messages it lacks in the end. */
   const lasting = new Map<string, number>();
@@ -133,7 +133,9 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     expiredMs: (seq) =>
       leaders.length === 0
         ? losses.expiredMs(seq)
-        : minOf(leaders.map((server) => lossesOn(server).expiredMs(seq))),
+        : minOf(
+            leaders.map(([server, fromMs]) => Math.max(fromMs, lossesOn(server).expiredMs(seq))),
+          ),
   };
 }
 

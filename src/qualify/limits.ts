@@ -35,8 +35,8 @@ export interface LimitPeriod {
   readonly lapses?: readonly Span[];
   /** By server: the further times in which its own copy cannot have met it. */
   readonly lapsesOn?: ReadonlyMap<string, readonly Span[]>;
-  /** The servers that were seen to lead since it was replaced. */
-  readonly leaders?: ReadonlySet<string>;
+  /** The servers that have led since it was replaced, and from when on at the earliest. */
+  readonly leaders?: ReadonlyMap<string, number>;
 }
 
 /** A sequence that holds a message, or may have held one. */

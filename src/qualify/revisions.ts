@@ -22,6 +22,9 @@ type Monitor = Pick<
   'answersEverywhere' | 'copiesOf' | 'furthest' | 'leaderOf' | 'restWasDownMs'
 >;
 
+/** A poll can still show the former leader. */
+const VOTES_LAG_MS = 2_000;
+
 interface Revision {
   readonly config: StreamConfig;
   /** When it was first sent. */
@@ -38,10 +41,9 @@ interface Revision {
   readonly lapses: Lapses;
   /** By server: the further times in which it and the leader had a later one. */
   readonly lapsesOn: Map<string, Lapses>;
-  /** The servers that had a later one at its first lapse. */
+  /** The servers that had a later one first: a majority, or all that ran. */
   present?: readonly string[];
-  /** The servers that were seen to lead since it was replaced. */
-  readonly leaders: Set<string>;
+  readonly leaders: Map<string, number>;
 }
 
 class Lapses {
@@ -74,6 +76,8 @@ export class Revisions {
   /** The number of replicas that was confirmed last, and the sequence that they need for that change to be finished. */
   #size: { readonly replicas: number; awaited: number | null };
   #scalings = 0;
+  /** When a poll last showed a leader. */
+  #ledMs = 0;
 
   /** @param origin  those of the first stream that it copies */
   constructor(first: StreamConfig, origin: Revisions | null) {
@@ -202,7 +206,7 @@ export class Revisions {
   }
 
   #add(config: StreamConfig, fromMs: number): void {
-    const lapses = { lapses: new Lapses(), lapsesOn: new Map(), leaders: new Set<string>() };
+    const lapses = { lapses: new Lapses(), lapsesOn: new Map(), leaders: new Map() };
     this.#all.push({ config, fromMs, isReplaced: false, untilMs: null, ...lapses });
   }
 
@@ -231,7 +235,8 @@ export class Revisions {
         continue;
       }
       revision.lapses.note(downMs);
-      if (downMs !== null) revision.present ??= updated;
+      if (downMs !== null || updated.length > replicasOf(this.confirmed) / 2)
+        revision.present ??= updated;
       // These keep the update through an election and through their own restart.
       const present = (revision.present ?? []).filter((server) => !outdated.includes(server));
       const spared = [
@@ -246,10 +251,12 @@ export class Revisions {
   }
 
   #noteLeader(monitor: Monitor): void {
-    for (const { leaders } of this.#all.filter(({ isReplaced }) => isReplaced)) {
-      const leader = monitor.leaderOf(this.#name);
-      if (leader !== null) leaders.add(leader);
-    }
+    const replaced = this.#all.filter(({ isReplaced }) => isReplaced);
+    const leader = replaced.length === 0 ? null : monitor.leaderOf(this.#name);
+    if (leader === null) return;
+    for (const { leaders } of replaced)
+      getOrInsert(leaders, leader, () => (leaders.size === 0 ? 0 : this.#ledMs - VOTES_LAG_MS));
+    this.#ledMs = Date.now();
   }
 
   #noteScaling(monitor: Monitor): void {

@@ -16,6 +16,13 @@ import type { SourcesExpectation } from './sources.js';
 /** @param kept  what the copy holds of the source of that message */
 type Removal = (kept: readonly Published[]) => (message: Published, seq: number) => boolean;
 
+interface Markers {
+  readonly all: number;
+  /** By how many they can have made the stream longer than all messages would. */
+  readonly extra: number;
+  readonly on: (subject: string | null) => number;
+}
+
 /** @param copy  null: any copy, at any time */
 export function removalOf(expectation: SourcesExpectation, copy: Copy | null): Removal {
   const { sources, periods, subjectOf, hasMarkers } = expectation;
@@ -25,9 +32,7 @@ export function removalOf(expectation: SourcesExpectation, copy: Copy | null): R
   const got = countsBy(all, subjectOf);
   const left = known === null ? got : countsBy(remainingOf(all, known), subjectOf);
   const markers = markersOf(expectation, all.length);
-  const wasFull = periods.some((period) =>
-    mayHavePushed(period, all, markers.all, expectation, known),
-  );
+  const wasFull = periods.some((period) => mayHavePushed(period, all, markers, expectation, known));
   // The marker of one subject also rolls up the others that are merged with it.
   const rollsUp = periods.some((each) => each.facts.allowsRollup || writesMarkers(each));
   const merged = mergedSubjects(
@@ -63,21 +68,25 @@ export function removalOf(expectation: SourcesExpectation, copy: Copy | null): R
 function markersOf(
   { hasMarkers, markers, sightings, strays, periods }: SourcesExpectation,
   messages: number,
-): { all: number; on: (subject: string | null) => number } {
-  if (!hasMarkers) return { all: 0, on: () => 0 };
+): Markers {
+  if (!hasMarkers) return { all: 0, extra: 0, on: () => 0 };
   const read = [...(markers?.values() ?? [])];
   const last = maxOf(Array.from(sightings.values(), (own) => own.at(-1)?.last ?? 0));
   const stored = last + 1 - (numberOf(periods[0]!.facts.config['first_seq']) || 1);
   const unread = Math.max(0, Math.min(messages, stored - strays.size) - read.length);
   const counts = countsBy(read, ({ subject }): string | null => subject);
-  return { all: read.length + unread, on: (subject) => (counts.get(subject) ?? 0) + unread };
+  return {
+    all: read.length + unread,
+    extra: Math.max(read.length, stored - messages),
+    on: (subject) => (counts.get(subject) ?? 0) + unread,
+  };
 }
 
 /** Whether `max_msgs` or `max_bytes` can have removed a message. Then the copy is still full. */
 function mayHavePushed(
   period: LimitPeriod,
   all: readonly Published[],
-  markers: number,
+  markers: Markers,
   { periods, subjectOf, sightings }: SourcesExpectation,
   copy: Copy | null,
 ): boolean {
@@ -86,8 +95,8 @@ function mayHavePushed(
   const isOver = (messages: number, bytes: number): boolean =>
     (facts.maxMessages > 0 && messages > facts.maxMessages) ||
     (facts.maxBytes > 0 && bytes > facts.maxBytes);
-  const most = sumOf(sizes, (size) => size) + markers * MARKER_BYTES;
-  if (!discardsOld(facts) || !isOver(all.length + markers, most)) return false;
+  const most = sumOf(sizes, (size) => size) + markers.all * MARKER_BYTES;
+  if (!discardsOld(facts) || !isOver(all.length + markers.extra, most)) return false;
   const latest = copy && sightings.get(copy.server)?.at(-1);
   const perSubject = periods.map((each) => limitOf(each.facts.config, 'max_msgs_per_subject'));
   const isLowered = perSubject.some((limit, at) => limit < (perSubject[at - 1] ?? 0));

@@ -232,11 +232,14 @@ class MessageIds implements Client {
 }
 
 /** When this configuration can first make a server forget an id. One that was down starts its timer when it returns. */
-function forgottenMs({ facts, untilMs, lapses = [] }: LimitPeriod, storedMs: number): number {
+function forgottenMs(
+  { facts, fromMs, untilMs, lapses = [] }: LimitPeriod,
+  storedMs: number,
+): number {
   if (storedMs > untilMs) return Infinity;
   const lapse = lapses.at(-1);
   const returnedMs = lapse !== undefined && lapse.fromMs < storedMs ? lapse.untilMs : 0;
-  return Math.max(storedMs, returnedMs) + windowMsOf(facts.config);
+  return Math.max(fromMs, Math.max(storedMs, returnedMs) + windowMsOf(facts.config));
 }
 
 function storedMsOf({ attempts }: Id): number | undefined {

@@ -1098,14 +1098,15 @@ it.each([
 );
 
 it.each([
-  ['n1', Infinity],
-  ['n2', 4_750],
+  [{ n1: 0 }, Infinity],
+  [{ n2: 0 }, 4_750],
+  [{ n1: 0, n2: 9_000 }, 9_000],
 ])(
-  'only n2 keeps an old max_age, and %s decides whether a key has expired',
-  (leader, expiredMs) => {
+  'only n2 keeps an old max_age, and the leaders %j decide whether a key has expired',
+  (leaders, expiredMs) => {
     const lapsesOn = new Map([['n1', [{ fromMs: 0, untilMs: Infinity }]]]);
     const periods = [
-      { ...period({ max_age: 5e9 }), lapsesOn, leaders: new Set([leader]) },
+      { ...period({ max_age: 5e9 }), lapsesOn, leaders: new Map(Object.entries(leaders)) },
       period({}),
     ];
     expect(check(publish(1), [], { periods }).expiredMs(1)).toBe(expiredMs);

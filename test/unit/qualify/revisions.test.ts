@@ -70,28 +70,32 @@ it('the return of a server brings the old limits back only for itself', () => {
   expect(appliedFromMs(periods[0]!, 1_500)).toBe(2_000);
 });
 
-it.each([
-  ['n1', Infinity],
-  [null, Infinity],
-  ['n3', 2_000],
-])('n2 has the update and is down while n3 returns, and %s leads', (leader, fromMs) => {
-  const revisions = after(['down', 'down']);
-  const polls = [
-    { n1: NEW, n3: OLD },
-    { n1: NEW, n2: NEW, n3: NEW },
-  ];
-  for (const [at, configs] of polls.entries()) {
-    vi.advanceTimersByTime(1_000);
-    revisions.observe({
-      furthest: () => ({ last: 0 }),
-      leaderOf: () => (at === 0 ? leader : 'n1'),
-      answersEverywhere: at > 0,
-      copiesOf: () =>
-        new Map(Object.entries(configs).map(([server, config]) => [server, { config }])),
-    } as unknown as ClusterMonitor);
-  }
-  expect(appliedFromMs(periodsOn('n2', revisions.periods(Infinity))![0]!, 1_500)).toBe(fromMs);
-});
+it.each<[Third, string | null, number]>([
+  ['down', 'n1', Infinity],
+  ['down', null, Infinity],
+  [OLD, null, Infinity],
+  ['down', 'n3', 2_000],
+])(
+  'n2 has the update and is down while n3 returns from %j, and %s leads',
+  (third, leader, fromMs) => {
+    const revisions = after([third, third]);
+    const polls = [
+      { n1: NEW, n3: OLD },
+      { n1: NEW, n2: NEW, n3: NEW },
+    ];
+    for (const [at, configs] of polls.entries()) {
+      vi.advanceTimersByTime(1_000);
+      revisions.observe({
+        furthest: () => ({ last: 0 }),
+        leaderOf: () => (at === 0 ? leader : 'n1'),
+        answersEverywhere: at > 0,
+        copiesOf: () =>
+          new Map(Object.entries(configs).map(([server, config]) => [server, { config }])),
+      } as unknown as ClusterMonitor);
+    }
+    expect(appliedFromMs(periodsOn('n2', revisions.periods(Infinity))![0]!, 1_500)).toBe(fromMs);
+  },
+);
 
 it('a mirror may have either mirror_direct, until its next update', () => {
   const origin = new Revisions({ name: 'S' }, null);

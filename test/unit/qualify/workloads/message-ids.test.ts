@@ -33,15 +33,16 @@ it('an id that came twice at once was called a duplicate, and is new when it com
 });
 
 it.each([
-  ['was down', [{ fromMs: 0, untilMs: 40_000 }], ['duplicated']],
-  ['ran', [], []],
-])('an id is stored again after an old window whose server %s', async (_, lapses, symptoms) => {
+  ['only a server that is down has', { lapses: [{ fromMs: 0, untilMs: 40_000 }] }, ['duplicated']],
+  ['is set later', { fromMs: 35_000 }, ['duplicated']],
+  ['a server has', {}, []],
+])('an id is stored again after a short window that %s', async (_, times, symptoms) => {
   const messages = [1_000, 30_000].map((atMs, id) => {
     return { id, seq: id + 1, sentMs: atMs, acknowledgedMs: atMs };
   });
   const client = messageIds.clientOf({
     periods: () => [
-      { facts: { config: { duplicate_window: 20e9 } }, fromMs: 0, untilMs: 41_000, lapses },
+      { facts: { config: { duplicate_window: 20e9 } }, fromMs: 0, untilMs: 41_000, ...times },
       { facts: { config: {} }, fromMs: 0, untilMs: Infinity },
     ],
     disturbances: { areOn: true },
