@@ -393,7 +393,7 @@ describe('publishes', () => {
       const points = pointsOf(baselineOf(messages, { steps }), 'losePublishAck');
       return points.filter(({ staysOpen }) => staysOpen).length;
     };
-    expect([[], [publishAt(900)], polls].map((more) => open(beside(more)))).toEqual([2, 0, 0]);
+    expect([[], [publishAt(900)], polls].map((more) => open(beside(more)))).toEqual([4, 0, 0]);
   });
 
   it('each meet a stream without a leader, unless some are outside the handlers or for a request', () => {

@@ -38,6 +38,7 @@ export function checkPoint(point: FaultPoint): void {
     'exchange',
     'server',
     'response',
+    'begins',
     ...FLAGS,
   ]);
   const { fault, at, nth = 1, delay, hold = 1, exchange = 1, server } = point;
@@ -78,8 +79,14 @@ export function checkPoint(point: FaultPoint): void {
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
   if (point.orderly === true && fault !== 'loseDependencyResponse')
     throw ruleError('arm', "orderly needs fault: 'loseDependencyResponse'");
+  if (point.begins !== undefined) {
+    checkChoice('arm: begins', point.begins, ['beforeResponse', 'afterResponse']);
+    if (fault !== 'dependencyOutage' || point.exchange === undefined)
+      throw ruleError('arm', "begins needs fault: 'dependencyOutage' and an exchange");
+  }
   if (
     point.idleClose === true &&
+    point.begins !== 'afterResponse' &&
     (fault !== 'dependencyOutage' || !isAtRest(point) || point.exchange)
   )
     throw ruleError(
@@ -101,8 +108,11 @@ export function checkPoint(point: FaultPoint): void {
     throw ruleError('arm', 'only serverRestart chooses a server: leave out server');
   if (point.response !== undefined) {
     checkChoice('arm: response', point.response, Object.keys(RESPONSES));
-    if (fault !== 'refusePublish')
-      throw ruleError('arm', 'only refusePublish chooses a response: leave out response');
+    if (fault !== 'refusePublish' && point.staysOpen !== true)
+      throw ruleError(
+        'arm',
+        'only refusePublish and staysOpen choose a response: leave out response',
+      );
   }
   if (frame !== null && (at ?? delay) !== undefined) {
     throw ruleError('arm', `${fault} has its own moment: leave out at and delay`);

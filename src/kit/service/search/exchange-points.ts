@@ -107,8 +107,20 @@ export const forOutages: PointFinder = ({ baseline }) =>
       ...underLoad,
       ...ofKinds,
       ...idle.map((point) => ({ points: [{ ...point, dependency }] })),
+      ...handlers.flatMap((goals) => aroundResponses(goals, use)),
     ];
   });
+
+/** A dependency can also crash with its work done, or between two calls of a handler. */
+function aroundResponses(goals: readonly Goal[], { keepsConnections }: Use): Goal[] {
+  const answered = ends(goals, OUTAGES_MAX).filter(({ isUnanswered }) => isUnanswered !== true);
+  const followed = answered.filter((goal) => goal !== goals.at(-1));
+  return [
+    ...goalsWith({ begins: 'beforeResponse' }, answered),
+    ...goalsWith({ begins: 'afterResponse' }, followed),
+    ...goalsWith({ begins: 'afterResponse', idleClose: true }, keepsConnections ? followed : []),
+  ];
+}
 
 /** The exchanges that get no point, in words. */
 export function exchangesLeftOut(baseline: Baseline): string[] {

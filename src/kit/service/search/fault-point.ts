@@ -82,7 +82,7 @@ export interface FaultPoint {
    * JetStream for that one message and its retries. `noLeader`: no response for that message, and then "no responders"
    * for 10 s. `noQuorum`: no response at all for 10 s. `electionEnds`: "no responders" for that one message
    * and its retries. `longElection`: the same for 10 s. `dropped`: no response for that one message and its retries,
-   * for 10 s. Each applies to all instances that share the work.
+   * for 10 s. Each applies to all instances that share the work. With `staysOpen`, it follows the lost response.
    */
   readonly response?:
     | 'noResponders'
@@ -121,8 +121,10 @@ export interface FaultPoint {
   readonly staysOpen?: boolean;
   /** Of `loseDependencyResponse`: the connection is closed in an orderly way, and not reset. Default false. */
   readonly orderly?: boolean;
-  /** Of `dependencyOutage` at `idle` or `ready`, or with `quiet`: the dependency closes its connections, and refuses no new one. Default false. */
+  /** Of `dependencyOutage` at `idle` or `ready`, or with `quiet` or `begins: 'afterResponse'`: the dependency closes its connections, and refuses no new one. Default false. */
   readonly idleClose?: boolean;
+  /** Of `dependencyOutage` at an exchange: the dependency does the work, and goes away before or after its response. Default: it never gets the request. */
+  readonly begins?: 'beforeResponse' | 'afterResponse';
 }
 
 /** Whether it waits until the service has no work. */

@@ -189,8 +189,10 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: connection.lostTheResponse,
     happens:
       'A stream stores a message, and the connection breaks before the response arrives. ' +
-      'If the publish is for a message that comes again, and without `recoverWithin`, a second trial (`open connection`) loses only the response.',
-    shows: 'The connection was reset at that frame, or the response was withheld.',
+      'If the publish is for a message that comes again, and without `recoverWithin`, a second trial (`open connection`) loses only the response. ' +
+      'In a third (`for long`) "no responders" follows for 10 s, unless a service relies on a duplicate window of less than 2 min.',
+    shows:
+      'The connection was reset at that frame, or the response was withheld. A pass counts the refusals, if any publish met one.',
     finds: 'It retries without a message id.',
   }),
   refusePublish: row({
@@ -319,7 +321,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: dependency.wasInterrupted,
     happens:
       'A dependency is away for 5 s, from one of its exchanges on, under load, and while the service is idle. ' +
-      'It closes its connections in an orderly way, and refuses new ones (`ECONNREFUSED`). In further trials (`idle close`) it only closes those of an idle service.',
+      'It closes its connections in an orderly way, and refuses new ones (`ECONNREFUSED`). In further trials (`idle close`) it only closes those of an idle service. ' +
+      'In a handler it also goes away `before the response`, with its work done, and `after the response` if another exchange follows.',
     shows:
       'Its port refused a connection that lockstep tried. A pass counts those that were closed, and the messages that met the outage. It says if no idle close found a connection.',
     finds: 'It uses up its deliveries or its pool, or connects again only after an error.',

@@ -35,6 +35,8 @@ export function pointText(point: FaultPoint): string {
     point.sameInstance === true && 'same instance',
     point.dueAtStart === true && 'due at its start',
     point.staysOpen === true && 'open connection',
+    point.begins === 'beforeResponse' && 'before the response',
+    point.begins === 'afterResponse' && 'after the response',
     point.orderly === true && 'orderly close',
     point.idleClose === true && 'idle close',
   ];

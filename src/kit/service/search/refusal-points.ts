@@ -1,6 +1,7 @@
 /** The ways in which a stream refuses a publish or leaves it unanswered. A client reports each one differently. */
 import { listed } from '../../../base/text.js';
 import type { Baseline } from './baseline.js';
+import { shortWindows } from './blind-spots.js';
 import { goalsWith, type PointFinder } from './goal.js';
 import type { PlannedTrial } from './plan.js';
 import { isFollowedInHandler, isOnlyForRepeated } from './publish-sites.js';
@@ -43,7 +44,13 @@ export function alsoOnOpenConnection(find: PointFinder): PointFinder {
     const long = goals.filter(({ points }) =>
       isOnlyForRepeated(points[0]!, setting.baseline, 'publishAck'),
     );
-    return [...goals, ...goalsWith({ staysOpen: true }, long)];
+    // No service can help a duplicate after an outage that outlasts the window.
+    const isRemembered = shortWindows(setting.baseline).length === 0;
+    return [
+      ...goals,
+      ...goalsWith({ staysOpen: true }, long),
+      ...goalsWith({ staysOpen: true, response: 'longNoResponders' }, isRemembered ? long : []),
+    ];
   };
 }
 

@@ -45,7 +45,7 @@ export class Trigger {
   readonly kind: FaultTrigger;
   readonly #point: FaultPoint;
   readonly #setting: Setting;
-  /** The part of an exchange that the fault withholds; null: it needs no exchange. */
+  /** The part of an exchange at which the fault comes; null: it needs no exchange. */
   readonly #part: ExchangePart | null;
   readonly #where: Source;
   readonly #isStray: (step: Step) => boolean;
@@ -67,8 +67,9 @@ export class Trigger {
     this.kind = triggerOf(point);
     this.#point = point;
     this.#setting = setting;
+    const part = point.begins === undefined ? withholds : 'response';
     this.#part =
-      hits === 'dependency' && this.#isResting && point.exchange === undefined ? null : withholds;
+      hits === 'dependency' && this.#isResting && point.exchange === undefined ? null : part;
     const { stream, consumer, subject } = point;
     this.#where = defined({ stream: hits === 'leader' ? undefined : stream, consumer, subject });
     const isElsewhere = strayRule(this.#where, this.#knownSteps, setting.baseline?.streams ?? []);
@@ -212,7 +213,7 @@ export class Trigger {
     if (step !== null) Object.assign(exchange, { label: step.label, nth });
     if (watch.nth !== this.#dueAt) this.#elsewhere = { nth: watch.nth, exchange: nth };
     this.#hit({ service, step, exchange });
-    return false;
+    return this.#point.begins === 'afterResponse';
   }
 
   #hit(hit: Hit): void {

@@ -91,6 +91,11 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   losePublishAck: [
     { mistake: 'publishes without an id', checks: 'results', says: LOST },
     { mistake: 'takes a new id after a time-out', checks: 'results', says: 'staysOpen: true' },
+    {
+      mistake: 'takes a new id if its retry has no responders',
+      checks: 'results',
+      says: "response: 'longNoResponders'",
+    },
   ],
   refusePublish: [
     { mistake: 'does not wait', checks: 'results', says: 'no stream takes it' },

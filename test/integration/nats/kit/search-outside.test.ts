@@ -90,12 +90,17 @@ onServers('the search outside NATS', () => {
       ).toEqual([]);
     });
 
-    it('finds a service that only an error makes connect properly', async () => {
-      const { lines } = await searches.search(testOf('stream', 'loses its session'), {
+    it.each([
+      ['loses its session', 'idle close'],
+      ['takes a failed read for a failed write', 'before the response'],
+      ['ignores a refused second call', 'after the response'],
+      ['reconnects in a transaction', 'after the response, idle close'],
+    ])('an outage finds a service that %s', async (mistake, trial) => {
+      const { lines } = await searches.search(testOf('stream', mistake), {
         only: ['dependencyOutage'],
         outageFor: '1s',
       });
-      expect(lines[0]).toMatch(/^failed at dependencyOutage \(.*idle close\)/);
+      expect(lines[0]).toMatch(new RegExp(`^failed at dependencyOutage .*${trial}`));
     });
 
     it('with recoverWithin, new work follows a fault under load', () =>
@@ -145,13 +150,17 @@ onServers('the search outside NATS', () => {
       const places = trials
         .slice(1)
         .map(({ point, outcome }) => `${point!.exchange ?? point!.at!} ${outcome}`);
+      const [all, followed] = [
+        [1, 2, 3, 4],
+        [1, 2, 3],
+      ];
       expect(places).toEqual(
-        [1, 2, 3, 4, 1, 2, 3, 4, 1, 2, 3, 4, 'ready', 'idle', ...IDS.map(() => 'test')].map(
-          (place) => `${place} passed`,
-        ),
+        [all, all, all, 'ready', 'idle', IDS.map(() => 'test'), all, followed, followed]
+          .flat()
+          .map((place) => `${place} passed`),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 18: /.test(line))).toHaveLength(18);
+      expect(progress.filter((line) => /^\d+ of 28: /.test(line))).toHaveLength(28);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 

@@ -63,21 +63,26 @@ export function brokeWithTheFrame({ broken }: Break): Proof {
  *
  * @internal
  */
-export function loseResponse(on: Injection): Promise<Break> {
+export function loseResponse(on: Injection): Promise<Break | Refusal> {
   const { point, service, parts } = on;
   if (point.staysOpen !== true) return breakConnections(on);
   parts.faults.add({ fault: 'lost response', on: service.name }, parts.traffic.lastAcked);
-  return Promise.resolve({ endedMs: Date.now(), broken: 0 });
+  if (point.response !== undefined) return refusePublishes(on);
+  return Promise.resolve({ endedMs: Date.now(), refused: 0 });
 }
 
 /** @internal */
-export function lostTheResponse(seen: Break, { point, step, parts }: Injection): Proof {
-  if (point.staysOpen !== true) return brokeWithTheFrame(seen);
+export function lostTheResponse(seen: Break | Refusal, on: Injection): Proof {
+  if ('broken' in seen) return brokeWithTheFrame(seen);
+  const { step, parts } = on;
   const isWithheld = ({ kind, label, isLost }: TimedStep): boolean =>
     isLost && kind === 'publishAck' && label === step!.label;
-  return parts.traffic.steps.some(isWithheld)
-    ? proved('the response was lost, with the connection open')
-    : missed('noEffect', 'no response was lost');
+  if (!parts.traffic.steps.some(isWithheld)) return missed('noEffect', 'no response was lost');
+  const rest =
+    seen.refused > 0
+      ? `then ${refusedOnOpenConnection(seen, on).text}`
+      : 'with the connection open';
+  return proved(`the response was lost, ${rest}`);
 }
 
 /** @internal */

@@ -1,4 +1,5 @@
 /** Makes a dependency fail a service: in one exchange, or by being away for a while. */
+import { setImmediate } from 'node:timers/promises';
 import { counted, duration, listed } from '../../../../base/text.js';
 import { sumOf } from '../../../../base/collections.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
@@ -65,10 +66,12 @@ export function withheld(_: Observed, { exchange, point }: Injection): Proof {
 }
 
 /** @internal */
-export function interrupt(on: Injection): Promise<Outage | IdleClose> {
+export async function interrupt(on: Injection): Promise<Outage | IdleClose> {
+  // By then the proxy has written the response, and has not read the next request.
+  if (on.point.begins === 'afterResponse') await setImmediate();
   const wanted = on.exchange?.dependency ?? on.point.dependency;
   const own = on.dependencies.filter(({ name }) => name === (wanted ?? name));
-  return on.point.idleClose === true ? closeIdle(own, on) : takeAway(own, on);
+  return await (on.point.idleClose === true ? closeIdle(own, on) : takeAway(own, on));
 }
 
 export function wasInterrupted(seen: Outage | IdleClose, on: Pick<Injection, 'point'>): Proof {
@@ -94,6 +97,7 @@ function wasClosed(
   { point }: Pick<Injection, 'point'>,
 ): Proof {
   const text = `${counted(closed, 'connection')} closed, and none refused`;
+  if (point.begins !== undefined) return proved(text);
   const idle = `${listed(names)} closing an idle connection of ${point.service ?? 'a service'}`;
   return closed > asking ? { ...proved(text), tested: [idle] } : proved(text, [idle]);
 }
@@ -170,6 +174,7 @@ function wasAway(
   const idle = `an outage of ${listed(names)} that closes an idle connection`;
   const seen = `${counted(closed, 'connection')} closed, and the port refused new ones for ${length}`;
   const text = `${seen}, which ${counted(messages, 'message')} met`;
+  if (point.begins !== undefined) return proved(text, [longer]);
   // Before its first message a service need not have a connection.
   if (!isBeforeWork(point))
     return closed > asking

@@ -31,3 +31,12 @@ it.each([{ fault: 'randomKill' }, { at: 'work' }, { quiet: 'long' }])(
     expect(() => checkPoint({ ...point, ...change } as never)).toThrow('quiet');
   },
 );
+
+it.each([{ fault: 'loseDependencyResponse' }, { exchange: undefined }, { begins: 'later' }])(
+  'begins is refused with %o',
+  (change) => {
+    const point = { fault: 'dependencyOutage', exchange: 1, begins: 'afterResponse' } as const;
+    expect(() => checkPoint({ ...point, idleClose: true })).not.toThrow();
+    expect(() => checkPoint({ ...point, ...change } as never)).toThrow('begins');
+  },
+);
