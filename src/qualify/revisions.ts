@@ -43,6 +43,7 @@ interface Revision {
   readonly lapsesOn: Map<string, Lapses>;
   /** The servers that had a later one first: a majority, or all that ran. */
   present?: readonly string[];
+  /** By server: from when on it can have led, since this one was replaced. */
   readonly leaders: Map<string, number>;
 }
 

@@ -192,7 +192,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'If the publish is for a message that comes again, and without `recoverWithin`, a second trial (`open connection`) loses only the response. ' +
       'In a third (`for long`) "no responders" follows for 10 s, unless a service relies on a duplicate window of less than 2 min.',
     shows:
-      'The connection was reset at that frame, or the response was withheld. A pass counts the refusals, if any publish met one.',
+      'The connection was reset at that frame, or the response was withheld. A pass counts the refusals, or says that no retry met one.',
     finds: 'It retries without a message id.',
   }),
   refusePublish: row({

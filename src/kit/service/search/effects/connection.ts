@@ -74,15 +74,17 @@ export function loseResponse(on: Injection): Promise<Break | Refusal> {
 /** @internal */
 export function lostTheResponse(seen: Break | Refusal, on: Injection): Proof {
   if ('broken' in seen) return brokeWithTheFrame(seen);
-  const { step, parts } = on;
+  const { point, step, parts } = on;
   const isWithheld = ({ kind, label, isLost }: TimedStep): boolean =>
     isLost && kind === 'publishAck' && label === step!.label;
   if (!parts.traffic.steps.some(isWithheld)) return missed('noEffect', 'no response was lost');
-  const rest =
-    seen.refused > 0
-      ? `then ${refusedOnOpenConnection(seen, on).text}`
-      : 'with the connection open';
-  return proved(`the response was lost, ${rest}`);
+  if (seen.refused > 0)
+    return proved(`the response was lost, then ${refusedOnOpenConnection(seen, on).text}`);
+  const retry = `a refused retry of a stored publish to ${step!.stream!}`;
+  return proved(
+    'the response was lost, with the connection open',
+    point.response === undefined ? [] : [retry],
+  );
 }
 
 /** @internal */

@@ -97,7 +97,11 @@ function wasClosed(
   { point }: Pick<Injection, 'point'>,
 ): Proof {
   const text = `${counted(closed, 'connection')} closed, and none refused`;
-  if (point.begins !== undefined) return proved(text);
+  if (point.begins !== undefined)
+    return proved(
+      text,
+      closed > asking ? [] : [`${listed(names)} closing a connection between two calls`],
+    );
   const idle = `${listed(names)} closing an idle connection of ${point.service ?? 'a service'}`;
   return closed > asking ? { ...proved(text), tested: [idle] } : proved(text, [idle]);
 }
