@@ -82,6 +82,28 @@ const noUnboundedSpread = {
   },
 };
 
+/** The imported `expect` knows one current test, and none once any concurrent test has ended. */
+const noSharedExpect = {
+  meta: { messages: { shared: 'In a concurrent test, take `expect` from the context.' } },
+  create(context) {
+    const { sourceCode } = context;
+    const isConcurrent = ({ callee }) =>
+      callee && /\.concurrent\b/.test(sourceCode.getText(callee));
+    return {
+      'ImportSpecifier[imported.name="expect"]'(specifier) {
+        for (const { identifier: node } of sourceCode.getDeclaredVariables(specifier)[0]
+          .references) {
+          const needsTest = /^(poll|soft|assertions|hasAssertions)$/.test(
+            node.parent.property?.name,
+          );
+          if (needsTest && sourceCode.getAncestors(node).some(isConcurrent))
+            context.report({ node, messageId: 'shared' });
+        }
+      },
+    };
+  },
+};
+
 export default defineConfig(
   globalIgnores(['dist/', 'coverage/', 'out/', '.lockstep/']),
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
@@ -148,7 +170,9 @@ export default defineConfig(
   },
   {
     files: ['test/**/*.ts', '*.config.ts'],
+    plugins: { lockstep: { rules: { 'no-shared-expect': noSharedExpect } } },
     rules: {
+      'lockstep/no-shared-expect': 'error',
       '@typescript-eslint/unbound-method': 'off',
       '@typescript-eslint/no-unsafe-assignment': 'off',
     },

@@ -609,7 +609,7 @@ onServers('the faults of the search', () => {
       expect([verdict, lines[1]]).toEqual(['violated', expect.stringContaining(LOST)]);
     });
 
-    it('a crash meets the leader of a consumer whose inbox ends by itself', () =>
+    it('a crash meets the leader of a consumer whose inbox ends by itself', ({ expect }) =>
       withNats(async ({ nats }) => {
         const jobs = await nats.stream(JOBS);
         nats.arm({ fault: 'serverRestart', at: 'idle' });
