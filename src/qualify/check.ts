@@ -5,10 +5,9 @@
  */
 import { getOrInsert, minOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
-import { numberOf } from '../base/json.js';
 import { counted, duration, grouped, groupedRange } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
-import { retentionOf } from './config.js';
+import { firstSeqOf, retentionOf } from './config.js';
 import { withCopiedMarkers } from './copied-markers.js';
 import {
   Differences,
@@ -199,7 +198,7 @@ function entriesOf(
   const unplacedMs = unplaced.flatMap(({ sentMs, isRejected }) =>
     isRejected === true && sentMs > overMs ? [] : sentMs,
   );
-  const start = Math.max(1, numberOf(periods[0]?.facts.config['first_seq']));
+  const start = firstSeqOf(periods[0]?.facts.config ?? {});
   return { entries, foreign: foreignSequences(placed, unplacedMs, passedUntilMs, start) };
 }
 

@@ -210,6 +210,10 @@ export function replicasOf(config: Json): number {
   return Math.max(1, numberOf(config['num_replicas']));
 }
 
+export function firstSeqOf(config: Json): number {
+  return Math.max(1, numberOf(config['first_seq']));
+}
+
 /** How the stream renames the subjects that are published to it. */
 export function selectionOf(config: Json): Selection {
   return new Selection(mirrorSource({}, config));

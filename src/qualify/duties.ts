@@ -1,8 +1,7 @@
 /** The duties of a stream in a run, such as its load and its deliveries, with each attempt and its outcome. */
 import { getOrInsert, maxOf } from '../base/collections.js';
-import { numberOf } from '../base/json.js';
 import { counted } from '../base/text.js';
-import { FULL_REFUSAL, hasSources } from './config.js';
+import { firstSeqOf, FULL_REFUSAL, hasSources } from './config.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { Room } from './room.js';
 import { countBelow, windowOf, type Sighting } from './sightings.js';
@@ -93,7 +92,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
   };
   const lacksAnyBefore = (atMs: number): boolean => {
     const seqs = due.flatMap(({ sentMs, seq }) => (sentMs < atMs ? seq! : []));
-    const skipped = Math.max(0, numberOf(stream.config['first_seq']) - 1);
+    const skipped = firstSeqOf(stream.config) - 1;
     const last = hasSources(stream.config) ? skipped + seqs.length : maxOf(seqs);
     return isKept && seqs.length > 0 && (lasts.at(-1) ?? 0) < last;
   };

@@ -1,6 +1,7 @@
 /** Which delete markers the replicas have to hold. No ledger has them. */
-import { countsBy, getOrInsert, minOf } from '../base/collections.js';
+import { countsBy, minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
+import { mergedSubjects } from './copied-markers.js';
 import { CLOCK_SLACK_MS, markerLivesMs, removesMessages, writesMarkers } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import type { TestedStream } from './stream.js';
@@ -54,12 +55,11 @@ export function markerEndsMs(stream: Stream): Map<number, number> {
   const { markers, subjectOf } = stream;
   if (markers.size === 0) return new Map();
   const newest = newestMarkers(markers);
-  const sentOn = new Map<string | null, string>();
-  for (const message of stream.sent) {
-    const subject = subjectOf(message);
-    // If a copy merges subjects, each of them can send it a marker that nobody has read.
-    const isMerged = getOrInsert(sentOn, subject, () => message.subject) !== message.subject;
-    const seq = isMerged && stream.origins.length > 0 ? null : message.seq;
+  const entries = stream.sent.map((message) => ({ message, subject: subjectOf(message) }));
+  // If a copy merges subjects, each of them can send it a marker that nobody has read.
+  const merged = mergedSubjects(stream.origins.length > 0 ? entries : []);
+  for (const { message, subject } of entries) {
+    const seq = merged.has(subject) ? null : message.seq;
     if ((seq ?? Infinity) > (newest.get(subject) ?? 0)) newest.delete(subject);
   }
   const expiresMs = expiryRule(stream);

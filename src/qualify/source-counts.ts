@@ -4,8 +4,9 @@
  * were gone before a limit could remove that many.
  */
 import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
-import { listOf, numberOf } from '../base/json.js';
+import { listOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
+import { firstSeqOf } from './config.js';
 import type { Published } from './ledger.js';
 import { appliedUntilMs, CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
 import { countBelow, type Sighting } from './sightings.js';
@@ -48,7 +49,7 @@ export class SourceCounts {
     const subjects = new Map<string | null, number[]>();
     for (const each of sorted) getOrInsert(subjects, subjectOf(each), () => []).push(each.sentMs);
     this.#periods = periods;
-    this.#start = numberOf(periods[0]!.facts.config['first_seq']) || 1;
+    this.#start = firstSeqOf(periods[0]!.facts.config);
     this.#sentMs = sorted.map(({ sentMs }) => sentMs);
     this.#subjects = [...subjects.values()].filter(({ length }) => length > 1);
     this.#largest = maxOf([1, ...sorted.map(recordBytesIn(periods[0]!, subjectOf))]);

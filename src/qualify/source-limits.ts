@@ -3,9 +3,8 @@
  * removes the oldest first, a source keeps its order, and only `max_age` or an update leaves room behind.
  */
 import { countsBy, maxOf, sumOf } from '../base/collections.js';
-import { numberOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
-import { limitOf } from './config.js';
+import { firstSeqOf, limitOf } from './config.js';
 import { mergedSubjects } from './copied-markers.js';
 import type { Published } from './ledger.js';
 import { CLOCK_SLACK_MS, MARKER_BYTES, writesMarkers, type LimitPeriod } from './limits.js';
@@ -72,7 +71,7 @@ function markersOf(
   if (!hasMarkers) return { all: 0, extra: 0, on: () => 0 };
   const read = [...(markers?.values() ?? [])];
   const last = maxOf(Array.from(sightings.values(), (own) => own.at(-1)?.last ?? 0));
-  const stored = last + 1 - (numberOf(periods[0]!.facts.config['first_seq']) || 1);
+  const stored = last + 1 - firstSeqOf(periods[0]!.facts.config);
   const unread = Math.max(0, Math.min(messages, stored - strays.size) - read.length);
   const counts = countsBy(read, ({ subject }): string | null => subject);
   return {

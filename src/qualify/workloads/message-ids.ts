@@ -68,8 +68,8 @@ class MessageIds implements Client {
     return maxOf(this.#context.configs().map(windowMsOf)) + EXPIRY_GRACE_MS;
   }
 
-  #knownUntilMs(storedMs: number): number {
-    return minOf(this.#context.periods().map((period) => forgottenMs(period, storedMs)));
+  #knownUntilMs(storedMs: number, periods = this.#context.periods()): number {
+    return minOf(periods.map((period) => forgottenMs(period, storedMs)));
   }
 
   audit(seen: Seen): Obstacle[] {
@@ -142,7 +142,8 @@ class MessageIds implements Client {
   /** The stored ids that it has to know. */
   #known(): Id[] {
     const dueMs = Date.now() + WINDOW_MARGIN_MS;
-    return this.#ids.filter((id) => this.#knownUntilMs(storedMsOf(id) ?? 0) >= dueMs);
+    const periods = this.#context.periods();
+    return this.#ids.filter((id) => this.#knownUntilMs(storedMsOf(id) ?? 0, periods) >= dueMs);
   }
 
   /** Some ids that it should have forgotten, with the latest one. */

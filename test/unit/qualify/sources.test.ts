@@ -409,31 +409,39 @@ it('replicas hold a message under different sequences, and the other one is a ho
   expect(differences.map(({ symptom }) => symptom)).toEqual(['shifted']);
 });
 
-it.each([
+it.each<[Json, string[], number?]>([
   [{ max_msgs: 2 }, []],
   [{ max_msgs: 3 }, ['lost']],
   [{ max_msgs_per_subject: 2 }, []],
   [{ max_msgs_per_subject: 3 }, ['lost']],
-])('the marker of a source takes room on a merged subject: %j', (limits, symptoms) => {
-  const selected = ['a', 'b'].map((subject, id): Published => ({
-    id,
-    subject,
-    size: 16,
-    sentMs: 0,
-    seq: id + 1,
-  }));
-  const { differences } = checkSources(
-    {
-      sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
-      periods: [{ facts: factsOfConfig({ name: 'ALL', ...limits }), fromMs: 0, untilMs: 300 }],
-      subjectOf: () => 'all',
-      sightings: new Map(),
-      strays: new Map(),
-      hasMarkers: true,
-      markers: new Map([[3, { subject: 'all' }]]),
-      dueMs: 150,
-    },
-    [{ server: 'n1', held: new Map([[2, selected[1]!]]), upTo: Infinity }],
-  );
-  expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
-});
+  // A sequence that nobody read can be one more marker.
+  [{ max_msgs: 3 }, [], 4],
+  [{ max_msgs: 4 }, ['lost'], 4],
+])(
+  'the marker of a source takes room on a merged subject: %j, %j',
+  (limits, symptoms, last = 0) => {
+    const selected = ['a', 'b'].map((subject, id): Published => ({
+      id,
+      subject,
+      size: 16,
+      sentMs: 0,
+      seq: id + 1,
+    }));
+    const { differences } = checkSources(
+      {
+        sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
+        periods: [{ facts: factsOfConfig({ name: 'ALL', ...limits }), fromMs: 0, untilMs: 300 }],
+        subjectOf: () => 'all',
+        sightings: new Map(
+          last === 0 ? [] : [['n1', [{ atMs: 300, first: 2, last, messages: last - 1 }]]],
+        ),
+        strays: new Map(),
+        hasMarkers: true,
+        markers: new Map([[3, { subject: 'all' }]]),
+        dueMs: 150,
+      },
+      [{ server: 'n1', held: new Map([[2, selected[1]!]]), upTo: Infinity }],
+    );
+    expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
+  },
+);
