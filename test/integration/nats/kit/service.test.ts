@@ -373,6 +373,20 @@ describe.each(['terminated', 'unread'])('nats: a configuration of the user, TLS 
     await client.close();
   });
 
+  test('a service without a client certificate is told so, if a proxy sees that', async ({
+    nats,
+  }) => {
+    const options = `{ servers: process.env.NATS_URL, timeout: 3000, tls: { caFile: process.env.CA } }`;
+    const command = [
+      'node',
+      '-e',
+      `require('nats').connect(${options}).then(() => console.log('logged in'))`,
+    ];
+    await expect(nats.service(command, { env: { CA: cert! }, ready: 'logged in' })).rejects.toThrow(
+      mode === 'terminated' ? 'it showed no client certificate' : 'code 1; its log ends',
+    );
+  });
+
   test('with TLS, drained() still notices a message that was given up', async ({ nats }) => {
     const tls = { caFile: cert!, certFile: cert!, keyFile: key! };
     const own = { tls, user: 'shop', pass: 'of the shop' };
