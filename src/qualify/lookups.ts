@@ -33,8 +33,9 @@ export class Lookups {
   readonly #admin: Admin;
   readonly #stream: Stream;
   readonly #misses: Miss[] = [];
-  /** The sequences of held messages that a get has denied, or answered with another message. */
+  /** The sequences of held messages that a get has denied. */
   readonly #denied: number[] = [];
+  /** The sequences for which a get has given another message. */
   readonly #swapped: number[] = [];
   /** The sequences that the reading lacked, and that a get has found. */
   readonly #revived: number[] = [];
@@ -59,8 +60,16 @@ export class Lookups {
         (seq) => seq > 0 && seq <= end && !copy.held.has(seq) && copy.markers?.has(seq) !== true,
       )
       .sort((one, other) => one - other);
-    for (const seq of spread(absent, SEQUENCES_MAX))
-      if ((await this.#at(seq)) !== null) this.#revived.push(seq);
+    for (const seq of spread(absent, SEQUENCES_MAX)) {
+      const stored = await this.#at(seq);
+      if (stored === null) continue;
+      const message = this.#stream.identify(foundInStore(stored));
+      (stored.seq === seq && this.#mayBeAt(seq, message) ? this.#revived : this.#swapped).push(seq);
+    }
+  }
+
+  #mayBeAt(seq: number, message: ReturnType<Stream['identify']>): boolean {
+    return message !== null && (hasSources(this.#stream.config) || (message?.seq ?? seq) === seq);
   }
 
   async #askBySubject(
@@ -156,8 +165,8 @@ export class Lookups {
     const message = this.#stream.identify(foundInStore(last));
     // The check of the copies judges what the reading has shown.
     if (held.has(seq) && held.get(seq) === message && subjectOf(last) === subject) return null;
-    const isMoved = !hasSources(this.#stream.config) && (message?.seq ?? seq) !== seq;
-    if (message === null || subjectOf(last) !== subject || isMoved || held.has(seq)) return 'wrong';
+    if (!this.#mayBeAt(seq, message) || subjectOf(last) !== subject || held.has(seq))
+      return 'wrong';
     if (seq <= end && message !== undefined) return 'stale';
     // A marker, or a message that has come since, is found by its sequence too, or has gone again.
     const own = await this.#at(seq);

@@ -186,10 +186,11 @@ function refuted(
   hasMarkers: boolean,
 ): Obstacle[] {
   const held = new Set([...messages.keys(), ...(markers?.keys() ?? [])]);
-  const first = minOf(held);
+  const first = Math.min(minOf(held), before.last + 1);
   const ofFirst: Obstacle[] = [];
   if (first < before.first) {
-    const text = `${server} reports ${grouped(before.first)} as its first message, and holds ${grouped(first)}`;
+    const truth = held.has(first) ? `holds ${grouped(first)}` : `is at ${grouped(before.last)}`;
+    const text = `${server} reports ${grouped(before.first)} as its first message, and ${truth}`;
     const amount = before.first - first;
     ofFirst.push({ symptom: 'misreported', amount, parts: ['first sequence'], text });
   }

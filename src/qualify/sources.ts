@@ -51,9 +51,10 @@ export function checkSources(
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
   const anywhere = new Set(copies.flatMap(({ held }) => [...held.values()]));
   // The marker of a source can remove its subject here too, as a rollup.
+  const mayReplace = expectation.hasMarkers && isReplacing(expectation);
   const arrived = new Set([
     ...withoutMarked(expectation, copies),
-    ...(expectation.hasMarkers ? [] : expectation.strays.values()),
+    ...(mayReplace ? [] : expectation.strays.values()),
   ]);
   for (const [at, copy] of copies.entries()) {
     const { server, held, upTo } = copy;
@@ -70,6 +71,7 @@ export function checkSources(
       const kept = selected.filter((message) => own.has(message));
       const isRemoved = mayRemove(kept);
       const latest = maxOf(kept.map(({ seq }) => seq ?? 0));
+      const passedMs = mayReplace ? () => Infinity : passingRule(expectation, copy, selected);
       const lost = new Map<Published, number>();
       for (const message of selected) {
         const seq = message.seq ?? found.get(message) ?? null;
@@ -79,7 +81,7 @@ export function checkSources(
         else if (acknowledgedMs >= expectation.dueMs && seq > latest && !passed.has(message))
           continue;
         else if (isRemoved(message, seq)) counts.removed++;
-        else if (removedMs(seq) < Infinity && !arrived.has(message)) counts.overtaken++;
+        else if (removedMs(seq) < passedMs(seq) && !arrived.has(message)) counts.overtaken++;
         else lost.set(message, seq);
       }
       counts.lost += lost.size;
@@ -124,18 +126,41 @@ export function checkSources(
   };
 }
 
+/** Returns when a copy was seen to have a later message of one source for good. Infinite: never. */
+function passingRule(
+  { sightings }: SourcesExpectation,
+  { server, held }: Copy,
+  selected: readonly Published[],
+): (seq: number) => number {
+  const own = sightings.get(server) ?? [];
+  let lowest = Infinity;
+  const kept = own
+    .toReversed()
+    .map(({ last }) => (lowest = Math.min(lowest, last)))
+    .reverse();
+  const ofSource = new Set<Published | null>(selected);
+  const placed = [...held].filter(([, each]) => ofSource.has(each));
+  let furthest = 0;
+  const reached = placed.map(([, each]) => (furthest = Math.max(furthest, each!.seq ?? 0)));
+  return (seq) => {
+    const [place = Infinity] = placed[countBelow(reached, seq)] ?? [];
+    return own[countBelow(kept, place)]?.atMs ?? Infinity;
+  };
+}
+
+/** Whether a marker can remove the messages of its subject from this stream. */
+function isReplacing({ periods }: Pick<SourcesExpectation, 'periods'>): boolean {
+  return periods.some(
+    (each) => writesMarkers(each) || each.facts.maxPerSubject > 0 || each.facts.allowsRollup,
+  );
+}
+
 /** What any copy holds, unless a later marker can have replaced it before the next copy was read. */
 function withoutMarked(
   { markers, periods, subjectOf }: SourcesExpectation,
   copies: readonly CheckedCopy[],
 ): Published[] {
-  const isReplacing = periods.some(
-    (each) =>
-      writesMarkers(each) ||
-      each.facts.maxPerSubject > 0 ||
-      each.facts.config['allow_rollup_hdrs'] === true,
-  );
-  const newest = newestMarkers(isReplacing ? (markers ?? []) : []);
+  const newest = newestMarkers(isReplacing({ periods }) ? (markers ?? []) : []);
   // A copy that had come to the marker and kept the message shows that it does not replace it.
   return copies.flatMap(({ held, before }) =>
     [...held].flatMap(([seq, message]) =>

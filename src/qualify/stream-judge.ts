@@ -15,6 +15,7 @@ import { isExplained } from './places.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
 import { Room } from './room.js';
+import { impossibleReports, lateExpiries } from './running-reports.js';
 import {
   CONFIRM_AFTER_MS,
   StreamCopies,
@@ -34,7 +35,7 @@ import {
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
-import { DEPARTED, LIFTED, SKIPPABLE } from './untested.js';
+import { DEPARTED, EMPTIED, LIFTED, SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 const SHORT_AGE_MS = 60_000;
@@ -203,6 +204,7 @@ export class StreamJudge {
       ...this.#misappliedLimits(),
       ...this.stream.alterations.obstacles,
       ...flaws,
+      ...this.#wrongUnderLoad(),
       ...this.#pauses(checked),
       ...this.stream.watch.order.obstacles(seen?.held.keys() ?? [], this.#options.disturbances),
     ]);
@@ -214,6 +216,7 @@ export class StreamJudge {
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push('finished scaling');
     if (this.stream.watch.hasFormerReplica) this.stream.untested.push(DEPARTED);
+    if (seen !== null && !keepsAny(seen, this.stream)) this.stream.untested.push(EMPTIED);
     // No further reading follows, and one symptom must not hide another.
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));
@@ -285,6 +288,16 @@ export class StreamJudge {
     const isNew = ({ parts: [own] }: Obstacle): boolean =>
       pauses.every(({ parts, consumer }) => consumer !== undefined || parts[0] !== own);
     return [...pauses, ...this.stream.mixedStalls.filter(isNew)];
+  }
+
+  #wrongUnderLoad(): Obstacle[] {
+    const { watch, hasMarkers } = this.stream;
+    const { disturbances } = this.#options;
+    const periods = this.stream.periods(Infinity);
+    return [
+      ...impossibleReports(watch.sightings, disturbances.damaged),
+      ...(hasMarkers ? [] : lateExpiries(watch.sightings, periods, disturbances)),
+    ];
   }
 
   #misappliedLimits(): Obstacle[] {
@@ -365,6 +378,11 @@ function findingsOf({ checked, flaws }: Reading): Reason[] {
 
 function concernsContent(reason: Reason): boolean {
   return DATA_SYMPTOMS.some((each) => reason.symptom === each && reason.consumer === null);
+}
+
+/** Only a message that has to stay refutes a count or a read. With sources, nobody knows which those are. */
+function keepsAny({ held, removedMs }: Seen, { config }: TestedStream): boolean {
+  return [...held.keys()].some((seq) => hasSources(config) || removedMs(seq) === Infinity);
 }
 
 /** Whether `max_age` can remove an excess between two readings. */

@@ -51,6 +51,7 @@ const CONSUMER_KEY = "the consumers' ";
 export const SEVERAL_BLOCKS = 'several storage blocks';
 export const LIFTED = 'the later checks within the limits';
 export const DEPARTED = 'the content of former replicas';
+export const EMPTIED = 'the counts and the gets';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
@@ -66,6 +67,7 @@ const REMARKS = new Map([
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
+  [EMPTIED, ' (no message had to stay through a reading)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);

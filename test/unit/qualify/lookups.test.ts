@@ -117,7 +117,8 @@ it('a busy subject is asked for among many that have one message', async () => {
 it.each([
   ['none', null, []],
   ['it', stored(1), ['misreported']],
-  ['the next one', stored(2), ['misreported']],
+  ['the next one', stored(2), ['changed']],
+  ['the next one under its sequence', stored(1, 2), ['changed']],
 ])('a get of a removed message gives %s', async (_, first, symptoms) => {
   const admin = {
     lastMessage: () => Promise.resolve(stored(2)),
@@ -126,7 +127,8 @@ it.each([
   const lookups = new Lookups(admin, stream);
   await lookups.ask({ held: heldOf([2]) }, 2);
   expect(lookups.obstacles(() => 0).map(({ symptom }) => symptom)).toEqual(symptoms);
-  expect(lookups.obstacles(() => 0, false)).toEqual([]);
+  const ofFollower = lookups.obstacles(() => 0, false).map(({ symptom }) => symptom);
+  expect(ofFollower).toEqual(symptoms.filter((each) => each === 'changed'));
 });
 
 it('the emptied subjects of each source are asked for', async () => {

@@ -97,23 +97,30 @@ it('an order that is wrong on every replica is found', () => {
   for (const seed of SEEDS) expect(symptomsOf(seed, [reversed, reversed])).toContain('shifted');
 });
 
-it.each<[string, Partial<Source>, SourcesExpectation['strays'], string[], boolean?]>([
+it.each<[string, Partial<Source>, SourcesExpectation['strays'], string[], Json?]>([
   ['an unanswered message', {}, new Map(), []],
   ['one that its source has stored', { found: new Map([[UNANSWERED, 1]]) }, new Map(), ['lost']],
   ['one that its source can have removed', REMOVED, new Map(), []],
   ['the same, after it was read from the stream', REMOVED, new Map([[1, UNANSWERED]]), ['lost']],
-  ['the same, which a marker can have rolled up', REMOVED, new Map([[1, UNANSWERED]]), [], true],
+  [
+    'the same, which a marker can have rolled up',
+    REMOVED,
+    new Map([[1, UNANSWERED]]),
+    [],
+    { allow_rollup_hdrs: true },
+  ],
+  ['the same, where markers replace nothing', REMOVED, new Map([[1, UNANSWERED]]), ['lost'], {}],
   ['a foreign message that was read from it', {}, new Map([[1, null]]), ['changed']],
-])('a stream lacks %s', (_, source, strays, symptoms, hasMarkers = false) => {
+])('a stream lacks %s', (_, source, strays, symptoms, withMarkers) => {
   const expectation = {
     sources: [
       { name: 'A', selected: [UNANSWERED], found: new Map(), removedMs: () => Infinity, ...source },
     ],
-    periods: [{ facts: factsOfConfig({ name: 'ALL' }), fromMs: 0, untilMs: 100 }],
+    periods: [{ facts: factsOfConfig({ name: 'ALL', ...withMarkers }), fromMs: 0, untilMs: 100 }],
     subjectOf: ({ subject }: Published) => subject,
     sightings: new Map(),
     strays,
-    hasMarkers,
+    hasMarkers: withMarkers !== undefined,
     dueMs: 100,
   };
   const { differences } = checkSources(expectation, [
@@ -445,3 +452,31 @@ it.each<[Json, string[], number?]>([
     expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
   },
 );
+
+it.each<[string, number, number[], string[]]>([
+  ['before the copy passed it', 50, [0, 1, 1, 1], []],
+  ['after that', 150, [0, 1, 1, 1], ['lost']],
+  ['before the copy passed it again', 150, [0, 1, 0, 1], []],
+])('a source can have removed a missing message %s', (_, removedMs, lasts, symptoms) => {
+  const selected = [1, 2].map((seq): Published => ({
+    id: seq,
+    subject: 'a',
+    size: 16,
+    sentMs: 0,
+    seq,
+  }));
+  const own = lasts.map((last, at) => ({ first: last, last, messages: last, atMs: at * 100 }));
+  const { differences } = checkSources(
+    {
+      sources: [{ name: 'A', selected, found: new Map(), removedMs: () => removedMs }],
+      periods: [{ facts: factsOfConfig({ name: 'ALL' }), fromMs: 0, untilMs: 300 }],
+      subjectOf: () => 'a',
+      sightings: new Map([['n1', own]]),
+      strays: new Map(),
+      hasMarkers: false,
+      dueMs: 300,
+    },
+    [{ server: 'n1', held: new Map([[1, selected[1]!]]), upTo: Infinity }],
+  );
+  expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
+});

@@ -1,0 +1,70 @@
+/** Judges what the replicas report during a run. A fault that shows only under load is gone by a reading. */
+import { maxOf } from '../base/collections.js';
+import { counted, grouped } from '../base/text.js';
+import { limitOf } from './config.js';
+import type { Disturbances } from './disturbances.js';
+import { configsIn, EXPIRY_GRACE_MS, type LimitPeriod } from './limits.js';
+import { countBelow, type Report, type Sighting, type Sightings } from './sightings.js';
+import type { Obstacle } from './symptoms.js';
+
+/** Fewer reports in a row, or in a shorter time, may come from a store that is being rebuilt. */
+const LASTING = { reports: 3, ms: 3_000 };
+
+/** The replicas whose reports no store could give. @param damaged  the servers whose files were truncated */
+export function impossibleReports(sightings: Sightings, damaged: ReadonlySet<string>): Obstacle[] {
+  return [...sightings].flatMap(([server, own]): Obstacle[] => {
+    const report = damaged.has(server) ? undefined : lasting(own, isImpossible)[0];
+    if (report === undefined) return [];
+    const { first, last, messages, bytes } = report;
+    const size = bytes === undefined ? '' : ` of ${counted(bytes, 'byte')}`;
+    const text = `${server} has reported ${counted(messages, 'message')}${size} from sequence ${grouped(first)} to ${grouped(last)}`;
+    return [{ symptom: 'misreported', amount: 1, parts: ['reports'], isFinal: true, text }];
+  });
+}
+
+/** The replicas that kept a message beyond `max_age` while no fault was in effect. */
+export function lateExpiries(
+  sightings: Sightings,
+  periods: readonly LimitPeriod[],
+  { isStruck, isHeld }: Pick<Disturbances, 'isStruck' | 'isHeld'>,
+): Obstacle[] {
+  // A delete marker, or a message with a time to live, may outlive `max_age`.
+  const mayOutlive = configsIn(periods, 0, Infinity).some(
+    (config) =>
+      config['allow_msg_ttl'] === true || limitOf(config, 'subject_delete_marker_ttl') < Infinity,
+  );
+  if (mayOutlive) return [];
+  return [...sightings].flatMap(([server, own]): Obstacle[] => {
+    const timesMs = own.map(({ atMs }) => atMs);
+    const overdue = ({ first, messages, atMs }: Sighting): number => {
+      // A timer keeps the age with which it was set.
+      const ageMs =
+        maxOf(configsIn(periods, 0, atMs).map((each) => limitOf(each, 'max_age'))) / 1e6;
+      const then = own[countBelow(timesMs, atMs - ageMs - EXPIRY_GRACE_MS) - 1];
+      if (then === undefined || isStruck(then.atMs, atMs) || isHeld(then.atMs, atMs)) return 0;
+      return Math.min(messages, then.last - first + 1);
+    };
+    const amount = maxOf(lasting(own, (each) => overdue(each) > 0).map(overdue));
+    if (amount <= 0) return [];
+    const text = `${server} has kept up to ${counted(amount, 'message')} beyond its max_age`;
+    return [{ symptom: 'lingering', amount, parts: ['late expiry'], isFinal: true, text }];
+  });
+}
+
+function isImpossible({ first, last, messages, bytes }: Report): boolean {
+  return messages > last - first + 1 || (bytes !== undefined && (bytes === 0) !== (messages === 0));
+}
+
+/** The reports by which a flaw has lasted. */
+function lasting(own: readonly Sighting[], isFlawed: (report: Sighting) => boolean): Sighting[] {
+  let from = 0;
+  return own.filter((report, at) => {
+    if (!isFlawed(report)) {
+      from = at + 1;
+      return false;
+    }
+    const { atMs, untilMs } = report;
+    const reports = at - from + (untilMs === undefined ? 1 : 2);
+    return reports >= LASTING.reports && (untilMs ?? atMs) - own[from]!.atMs >= LASTING.ms;
+  });
+}

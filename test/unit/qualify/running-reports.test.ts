@@ -1,0 +1,47 @@
+/** Reports that are wrong only while the load runs. */
+import { expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { factsOfConfig } from '../../../src/qualify/config.js';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
+import { impossibleReports, lateExpiries } from '../../../src/qualify/running-reports.js';
+import type { Report, Sightings } from '../../../src/qualify/sightings.js';
+
+/** One report in each of 30 seconds. */
+function reports(reportAt: (second: number) => Report): Sightings {
+  const own = Array.from({ length: 30 }, (_, at) => ({ ...reportAt(at), atMs: at * 1_000 }));
+  return new Map([['n1', own]]);
+}
+
+it.each<[Partial<Report>, number, number]>([
+  [{ messages: 6 }, 4, 1],
+  [{ messages: 6 }, 3, 0],
+  [{ bytes: 0 }, 4, 1],
+  [{ messages: 0 }, 4, 1],
+  [{ first: 7, messages: 0, bytes: 0 }, 4, 1],
+  [{ first: 6, messages: 0, bytes: 0 }, 30, 0],
+  [{ first: 0, last: 0, messages: 0, bytes: 0 }, 30, 0],
+])('sequences 1 to 5 with %j in %i reports', (change, count, found) => {
+  const right = { first: 1, last: 5, messages: 5, bytes: 500 };
+  const sightings = reports((at) => ({ ...right, ...(at < count && change) }));
+  expect(impossibleReports(sightings, new Set())).toHaveLength(found);
+  expect(impossibleReports(sightings, new Set(['n1']))).toEqual([]);
+});
+
+it.each<[string, number, Json, number[], number[]]>([
+  ['within the grace', 14, {}, [], []],
+  ['beyond it', 20, {}, [], [5]],
+  ['around a fault', 20, {}, [15_000], []],
+  ['after an early fault', 20, {}, [1_000], [5]],
+  ['with times to live', 20, { allow_msg_ttl: true }, [], []],
+  ['without max_age', 20, { max_age: 0 }, [], []],
+])('messages of 4 s stay for longer, %s', (_, seconds, change, faultsMs, amounts) => {
+  const sightings = reports((last) => {
+    const messages = Math.min(last, seconds);
+    return { first: last - messages + 1, last, messages };
+  });
+  const facts = factsOfConfig({ name: 'S', max_age: 4e9, ...change });
+  const disturbances = new Disturbances();
+  for (const atMs of faultsMs) disturbances.upset('kill', atMs, false);
+  const found = lateExpiries(sightings, [{ facts, fromMs: 0, untilMs: Infinity }], disturbances);
+  expect(found.map(({ amount }) => amount)).toEqual(amounts);
+});
