@@ -27,6 +27,7 @@ import { missedConsumers } from '../../../src/kit/service/search/missed-consumer
 import { goalsWith } from '../../../src/kit/service/search/goal.js';
 import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js';
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
+import { withRareStatuses } from '../../../src/kit/service/search/statuses.js';
 import { tellingMet } from '../../../src/kit/service/search/telling-messages.js';
 import { sourcesLeftOut } from '../../../src/kit/service/search/work-points.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
@@ -1201,7 +1202,7 @@ describe('the result', () => {
     const baseline = baselineOf(slow, { steps });
     expect(
       pointsOf(baseline, 'partition').map(({ consumer, stream, at }) => consumer ?? stream ?? at),
-    ).toEqual(['books', 'MAIL', 'refunds', 'ready']);
+    ).toEqual(['books', 'MAIL', 'refunds', 'ready', 'idle']);
     expect(resultOf(baseline, optionsOf('partition'), () => proved('')).last).toContain(
       'a partition during the work on audit: IN',
     );
@@ -1685,7 +1686,7 @@ describe('a partition', () => {
     ['tttttttaa', 8],
   ])('meets the usual path, if possible not its first message: %s at %i', (letters, nth) => {
     const baseline = baselineOf(ending(letters));
-    expect(pointsOf(baseline, 'partition')).toMatchObject([{ nth }]);
+    expect(pointsOf(baseline, 'partition')[0]).toMatchObject({ nth });
     expect(sourcesLeftOut(baseline)).toEqual([]);
   });
 
@@ -1733,9 +1734,9 @@ describe('a partition', () => {
     const all = [...stepsOf(messages), ...results].sort((one, other) => one.atMs - other.atMs);
     const steps = withTermsDownstream(all).filter(({ service }) => service === 'shop');
     expect(steps.filter((step) => step.isTerminatedDownstream).map(({ seq }) => seq)).toEqual(seqs);
-    expect(pointsOf(baselineOf(messages, { steps }), 'partition')).toMatchObject([
-      { nth: 3 - seqs.length },
-    ]);
+    expect(pointsOf(baselineOf(messages, { steps }), 'partition')[0]).toMatchObject({
+      nth: 3 - seqs.length,
+    });
   });
 
   it("a pass names a service that gives up other messages than the test's own", () => {
@@ -1752,7 +1753,7 @@ describe('a partition', () => {
 
   it('waits until its message has its turn after one of another path', () => {
     const queued = ending('taaaaaaaa').map((each, at) => ({ ...each, receivedMs: at / 10 }));
-    expect(pointsOf(baselineOf(queued), 'partition')).toMatchObject([{ at: 'work', nth: 3 }]);
+    expect(pointsOf(baselineOf(queued), 'partition')[0]).toMatchObject({ at: 'work', nth: 3 });
   });
 
   it.each([
@@ -1780,4 +1781,30 @@ describe('a partition', () => {
     expect(connectionsMet(point, baseline, 1)).toEqual({ tested: [], notTested: texts });
     expect(connectionsMet(point, baseline, 2)).toEqual({ tested: texts, notTested: [] });
   });
+});
+
+it.each([
+  [[], []],
+  [[1], [{ at: 'ready' }]],
+  [[4, 6], [{ at: 'idle', nth: 5, hold: 6 }]],
+])('with terms at %j, a partition comes before and within that path', (terms: number[], added) => {
+  const messages = work([1, 1], 'serial', () => 0).map((each, at) =>
+    terms.includes(at) ? { ...each, end: 'term' as const } : each,
+  );
+  expect(pointsOf(baselineOf(messages), 'partition').slice(1)).toMatchObject(added);
+});
+
+it('the replies with each status get their own points', () => {
+  const statuses = [200, 200, 200, 400, 202, 402, 200, 200, 200, 200];
+  const messages = work([1, 1], 'serial', () => 0);
+  const steps = stepsOf(messages).map(({ stream: _, consumer: __, seq, ...step }): TimedStep => {
+    const status = statuses[seq! - 1]!;
+    if (step.kind === 'delivery') return { ...step, kind: 'request' };
+    return { ...step, kind: 'reply', status, ...(status >= 400 && { rejection: 'invalid' }) };
+  });
+  const points = pointsOf(
+    baselineOf(messages, { steps: withRareStatuses(steps, []) }),
+    'loseReply',
+  );
+  expect(new Set(points.map(({ nth }) => statuses[nth! - 1]))).toEqual(new Set(statuses));
 });

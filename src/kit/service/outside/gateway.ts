@@ -123,14 +123,14 @@ async function forward(
   if (process.isEnded) return 'broken';
   const isServed = typeof response !== 'string' && response.head.statusCode! < 500;
   const streamed = isServed && response.lengthMs > STREAMED_AFTER_MS && { isStreamed: true };
-  const rejection = isServed && rejectionOf(response.head.statusCode!);
+  const outcome = isServed && outcomeOf(response.head.statusCode!);
   const kind = isServed ? 'reply' : 'error';
-  const passes = observer.finish({ ...step, ...streamed, ...rejection, kind }, { isOpen: true });
+  const passes = observer.finish({ ...step, ...streamed, ...outcome, kind }, { isOpen: true });
   return passes ? response : 'broken';
 }
 
-function rejectionOf(status: number): Pick<Step, 'rejection'> {
-  return status < 400 ? {} : { rejection: status === 429 ? 'busy' : 'invalid' };
+function outcomeOf(status: number): Pick<Step, 'status' | 'rejection'> {
+  return status < 400 ? { status } : { status, rejection: status === 429 ? 'busy' : 'invalid' };
 }
 
 async function readWhole(head: IncomingMessage): Promise<Whole | Failure> {

@@ -15,6 +15,7 @@ import { siblingsOf } from './injection.js';
 import { withOccurrences } from './paths.js';
 import { silentSourcesOf } from './silent-sources.js';
 import type { KnownStream, Source } from './sites.js';
+import { withRareStatuses } from './statuses.js';
 import type { Stock } from './stock.js';
 import { getsIds } from './time-limits.js';
 
@@ -129,7 +130,7 @@ export async function observeBaseline(
     const sentBefore = sentBeforeAny(own);
     return {
       name,
-      steps: withDuplicates(withOccurrences(steps), streams),
+      steps: withRareStatuses(withDuplicates(withOccurrences(steps), streams), streams),
       exchanges: traffic.exchanges.all.filter(
         ({ service, atMs }) =>
           names.includes(service) && atMs >= (traffic.readyMs.get(service) ?? Infinity),

@@ -52,8 +52,8 @@ function kindsWithDuplicates(steps: readonly TimedStep[], streams: readonly Know
       ...new Set(each.map(attemptKey)),
     ]);
     const equals = all.filter(({ length }) => length > 1);
-    // If all are equal, their content is not what tells them apart.
-    if (equals.length === 0 || all.length === 1) return [];
+    // If more than a pair are all equal, their content is not what tells them apart.
+    if (equals.length === 0 || (all.length === 1 && all[0]!.length > 2)) return [];
     const singles = all.filter((keys) => keys.length === 1 && !turnedDown.has(keys[0]!));
     return { where, equals, hasSingles: singles.length >= SINGLES_MIN };
   });

@@ -43,6 +43,8 @@ interface Use {
   readonly underLoad: readonly Goal[];
   /** For the outages that the first kind of message does not stand for. */
   readonly ofKinds: readonly Goal[];
+  /** Whether the test's last message sets something up. It waits until an outage is over. */
+  readonly setsUpLast: boolean;
   /** Whether it uses one for more than a single exchange. */
   readonly keepsConnections: boolean;
 }
@@ -50,14 +52,14 @@ interface Use {
 /** The exchanges for one message, which is the nth of its source. */
 interface Handled {
   readonly nth: number;
+  readonly step: TimedStep;
   readonly own: readonly Exchange[];
 }
 
 /** What the messages of one kind needed, when they came one at a time. */
 interface Handler extends Pick<Goal, 'path'> {
   readonly source: Source;
-  /** The first message of that kind, and its step. */
-  readonly first: Handled & { readonly step: TimedStep };
+  readonly all: readonly Handled[];
   readonly usual: readonly Handled[];
   readonly typical: Handled;
 }
@@ -139,6 +141,11 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage or an orderly close at a middle exchange of ${between}`]
         : []),
+      ...(use.setsUpLast
+        ? [
+            `an outage of ${dependency} before the last message, for which ${service.name} sets something up`,
+          ]
+        : []),
       ...(keepsConnections && leavesClosesOut(service, baseline)
         ? [`an idle close of the connections of ${between} after some of its work`]
         : []),
@@ -195,12 +202,12 @@ function usesIn(baseline: Baseline): Use[] {
       const inHandlers = [...new Set([...byInput.values()].flat())];
       const background = backgroundGoals(exchanges, { known, struck, inHandlers }, where);
       const loaded = loadGoals(service, exchanges, struck.length > 0 ? known : [], baseline);
-      const ofKinds = kindGoals(
-        sites.map(handlerAt),
-        loaded.underLoad[0]?.shape,
-        { service, dependency },
-        baseline,
-      );
+      const kinds = sites.map(handlerAt);
+      const setUps = setUpsIn([...kinds, ...paths], baseline);
+      const ofKinds = [
+        ...beforeEach(setUps, service, baseline),
+        ...kindPoints(kinds, loaded.underLoad[0]?.shape, service, baseline),
+      ].map((point) => ({ points: [{ ...where, ...point }] }));
       const opens = (input: TimedStep): boolean =>
         byInput.get(input)?.some(({ previous }) => previous === null) === true;
       const opened = afterLastOpening(paced, opens, baseline)
@@ -215,6 +222,7 @@ function usesIn(baseline: Baseline): Use[] {
         background,
         ...loaded,
         ofKinds: [...ofKinds, ...opened],
+        setsUpLast: setUps.includes(baseline.sentByTest),
         keepsConnections: [...exchanges, ...inTurn].some(({ previous }) => previous !== null),
       };
     });
@@ -243,52 +251,68 @@ function loadGoals(
 }
 
 /**
- * The first message of a kind may set something up, which its handler then keeps. A later kind may
- * have connections of its own, which the outages at the test's first messages do not meet.
+ * The numbers of the test's messages that may set something up, which their handler then keeps: its first
+ * that opens a connection, and its first with any exchange, if that has more than the others.
+ */
+function setUpsIn(handlers: readonly Handler[], { sends, services, paced }: Baseline): number[] {
+  const numberOf = numbersOf(paced?.services ?? services, sends);
+  const numbers = handlers.filter(needsAny).flatMap(({ all, typical }, place) => {
+    const first = all.find(({ own }) => own.length > 0)!;
+    const opener = all.find(({ own }) => own.some(({ previous }) => previous === null));
+    return (
+      [opener ?? [], first.own.length > typical.own.length ? first : []]
+        .flat()
+        // A message from another service has no number in the test. The first such message counts as 1.
+        .flatMap(({ step }) => numberOf(step) ?? (place === 0 ? 1 : []))
+    );
+  });
+  return [...new Set(numbers)];
+}
+
+/** At `ready`, a service that the test starts later would have to start during the outage. */
+function beforeEach(
+  numbers: readonly number[],
+  service: KnownService,
+  baseline: Baseline,
+): Point[] {
+  return numbers
+    .filter((number) => number < baseline.sentByTest)
+    .map((number) => idleBefore(number, service, baseline))
+    .filter(({ at }) => at !== 'ready' || service === baseline.services.at(-1));
+}
+
+/**
+ * A later kind may have connections of its own, which the outages at the test's first messages do not meet.
  *
  * @param loaded  of the outage under load. It comes early only if each message has that shape.
  */
-function kindGoals(
+function kindPoints(
   handlers: readonly Handler[],
   loaded: Shape | undefined,
-  { service, dependency }: Pick<Use, 'service' | 'dependency'>,
+  service: KnownService,
   baseline: Baseline,
-): Goal[] {
-  const where = { service: service.name, dependency };
+): Point[] {
   const { sentByTest, sends, services, paced } = baseline;
   const numberOf = numbersOf(paced?.services ?? services, sends);
-  const needing = handlers.filter(
-    ({ first, typical }) => first.own.length + typical.own.length > 0,
-  );
   const { mayPileUp } = loadOf(service.steps, baseline);
-  return needing.flatMap(({ source, first, usual, typical }, place) => {
+  return handlers.filter(needsAny).flatMap(({ source, all, usual, typical }, place) => {
+    const first = all.find(({ own }) => own.length > 0)!;
     const number = numberOf(first.step) ?? sentByTest;
-    // A message from another service has no number in the test. The first such message counts as 1.
-    const setUpAt = numberOf(first.step) ?? (place === 0 ? 1 : sentByTest);
     const isLater = place > 0 || number > 1;
-    const holds = (from: number): Pick<Point, 'hold'> =>
-      from > sentByTest || from < 2 ? {} : { hold: from };
-    const opens = first.own.some(({ previous }) => previous === null);
-    const setsUp = opens || first.own.length > typical.own.length;
     const isMet = loaded && usual.every(({ own }) => own.some((each) => fits(each, loaded)));
-    const ofKind: (Point | false)[] = [
+    const hold = sentByTest > 1 && { hold: sentByTest };
+    const points: (Point | false)[] = [
       (isLater || isMet !== true) &&
         mayPileUp &&
-        typical.own.length > 0 && { nth: typical.nth, exchange: 1, ...holds(sentByTest) },
-      isLater &&
-        first.own.length > 0 &&
-        number < sentByTest && { at: 'idle', nth: first.nth, hold: number + 1 },
+        typical.own.length > 0 && { nth: typical.nth, exchange: 1, ...hold },
+      isLater && number < sentByTest && { at: 'idle', nth: first.nth, hold: number + 1 },
     ];
-    const points = [
-      setsUp && setUpAt < sentByTest && idleBefore(setUpAt, service, baseline),
-      ...ofKind.map((point) => point && { ...source, ...point }),
-    ];
-    // Another service would have to start during the outage.
-    const isPossible = ({ at }: Point): boolean => at !== 'ready' || service === services.at(-1);
-    return points.flatMap((point) =>
-      point && isPossible(point) ? { points: [{ ...where, ...point }] } : [],
-    );
+    return points.flatMap((point) => (point ? { ...source, ...point } : []));
   });
+}
+
+function needsAny({ all }: Handler): boolean {
+  return all.some(({ own }) => own.length > 0);
 }
 
 function loadOf(
@@ -316,16 +340,18 @@ function handlerOf(
   steps: readonly TimedStep[],
   exchanges: readonly Exchange[],
 ): Handler {
-  const all = site.steps
-    .slice(0, SAMPLE.messages)
-    .map((input, at) => ({ nth: site.places[at]!, own: exchangesFor(input, steps, exchanges) }));
+  const all = site.steps.slice(0, SAMPLE.messages).map((step, at) => ({
+    nth: site.places[at]!,
+    step,
+    own: exchangesFor(step, steps, exchanges),
+  }));
   // The first message opens connections and prepares statements, and the last leaves no later work.
   const usual = all.length > 2 ? all.slice(1, -1) : all.slice(-1);
   const count = usual.map(({ own }) => own.length).sort((one, other) => one - other)[
     usual.length >> 1
   ];
   const typical = usual.find(({ own }) => own.length === count)!;
-  return { source: site.where, first: { ...all[0]!, step: site.steps[0]! }, usual, typical };
+  return { source: site.where, all, usual, typical };
 }
 
 /** The same for the message with the most exchanges, if some need more than a typical one. */

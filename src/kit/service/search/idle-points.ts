@@ -5,7 +5,7 @@ import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
 import type { Goal, Point, PointFinder } from './goal.js';
-import { mayShowNoHarm, pathsOf } from './paths.js';
+import { allPathsOf, mayShowNoHarm } from './paths.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn, sitesIn, sourcesIn } from './sites.js';
 import { clientsIn, workPoint } from './work-points.js';
@@ -18,7 +18,7 @@ type Choice = (
   options: ArmOptions,
 ) => Point[];
 
-export function alsoWhenIdle(find: PointFinder, choose: Choice): PointFinder {
+export function alsoWhenIdle(find: PointFinder, ...choices: Choice[]): PointFinder {
   return (setting) => {
     const { baseline, options } = setting;
     const atWork = find(setting);
@@ -27,7 +27,9 @@ export function alsoWhenIdle(find: PointFinder, choose: Choice): PointFinder {
       workPoint(service, baseline)
         .filter(({ at }) => at === undefined)
         .flatMap((point) =>
-          choose({ ...point, nth: point.nth!, at: 'idle' }, service, baseline, options),
+          choices.flatMap((choose) =>
+            choose({ ...point, nth: point.nth!, at: 'idle' }, service, baseline, options),
+          ),
         ),
     );
     return [...atWork, ...idle.map((point) => ({ points: [point] }))];
@@ -37,10 +39,7 @@ export function alsoWhenIdle(find: PointFinder, choose: Choice): PointFinder {
 /** Each path of a handler may open something at its first message, which a shutdown then has to close. */
 export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
   const numberOf = numbersOf(baseline.services, baseline.sends);
-  const paths = sitesIn(inputsIn(service.steps), baseline.streams).flatMap((site) =>
-    pathsOf(site, service.steps),
-  );
-  const firsts = paths.map(({ steps }) => steps[0]!);
+  const firsts = allPathsOf(service, baseline).map(({ steps }) => steps[0]!);
   // The test's last message has to follow.
   const number = maxOf(
     firsts.map((step) => numberOf(step) ?? 0).filter((each) => each < baseline.sentByTest),
@@ -53,6 +52,34 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
     ...(numbered === null ? [] : [numbered]),
     ...(isLater ? [{ ...early, nth, hold: baseline.sentByTest }] : []),
   ];
+};
+
+/**
+ * A path may keep a handle from its first message, which a new connection makes stale. A partition is
+ * long, so one point comes between two messages of as many late paths as possible.
+ */
+export const withinLatePaths: Choice = (early, service, baseline) => {
+  if (service.isUnconnected) return [];
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  const spanOf = ({ steps }: { readonly steps: readonly Step[] }): [number, number] => {
+    const numbers = steps.flatMap((step) => numberOf(step) ?? []);
+    return [minOf(numbers), maxOf(numbers)];
+  };
+  const inputs = inputsIn(service.steps);
+  const late = allPathsOf(service, baseline)
+    .filter(
+      ({ steps: [first] }) => first!.among === undefined && inputs.indexOf(first!) >= early.nth,
+    )
+    .map(spanOf);
+  // Each source has to give work again.
+  const end = minOf(sourcesIn(inputs, baseline.streams).map((source) => spanOf(source)[1]));
+  const within = (number: number): number =>
+    late.filter(([first, last]) => first <= number && number < Math.min(last, end)).length;
+  return late
+    .flatMap(([first]) => (within(first) > 0 ? first : []))
+    .sort((one, other) => within(other) - within(one))
+    .slice(0, 1)
+    .map((number) => idleBefore(number + 1, service, baseline));
 };
 
 /** A message that another service has passed on has no number, so its place has to do. One more has to follow. */

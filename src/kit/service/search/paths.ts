@@ -3,9 +3,9 @@
  * has met other code than one that ends in an ack, and a redelivery may meet other code than the first.
  */
 import { attemptKey, messageKey, sourceKey } from '../proxy/in-hand.js';
-import { INPUTS, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
+import { INPUTS, inputsIn, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
 import type { Goal } from './goal.js';
-import { partsOf, type Site } from './sites.js';
+import { partsOf, sitesIn, type KnownStream, type Site } from './sites.js';
 
 export interface Path extends Site<TimedStep> {
   /** In words, as in `ORDERS before a term`. */
@@ -61,6 +61,14 @@ export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Pat
       };
     })
     .sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** Of each kind of message that a service has received. */
+export function allPathsOf(
+  { steps }: { readonly steps: readonly TimedStep[] },
+  { streams }: { readonly streams: readonly KnownStream[] },
+): Path[] {
+  return sitesIn(inputsIn(steps), streams).flatMap((site) => pathsOf(site, steps));
 }
 
 /** The steps that finish a message, by `deliveryKey`. */
@@ -136,7 +144,14 @@ export function detourRule(known: readonly Step[], nth: number): (step: Step) =>
 }
 
 /** Empty: it went well. */
-function endingOf({ kind, rejection, isTerminatedDownstream }: Step): string {
+function endingOf({
+  kind,
+  status,
+  hasRareStatus,
+  rejection,
+  isTerminatedDownstream,
+}: Step): string {
+  if (hasRareStatus === true) return ` before status ${status!}`;
   if (rejection !== undefined) return ' before a rejection';
   return ENDINGS[kind] ?? (isTerminatedDownstream === true ? ' before a term downstream' : '');
 }

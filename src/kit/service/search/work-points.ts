@@ -6,25 +6,29 @@ import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js'
 import type { FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
 import { absent, placeIn, type Absence, type Goal, type Point, type PointFinder } from './goal.js';
-import { deliveryKey, endsIn, pathsOf, pathSuffix, portSuffix } from './paths.js';
+import { allPathsOf, deliveryKey, endsIn, pathsOf, pathSuffix, portSuffix } from './paths.js';
 import { partsOf, siteText, sitesIn, sourcesIn, type KnownStream, type Site } from './sites.js';
 
 /** Each costs a long outage. */
 const SOURCES_MAX = 3;
 
 /**
- * In the work on each consumer and subscription of a service. If it has several kinds of message, also
- * before any work, so that each kind follows the fault.
+ * In the work on each consumer and subscription of a service. If it has several kinds of message, or a path
+ * that ends early, also before any work, so that each follows the fault.
  */
 export const duringEachSource: PointFinder = (setting) => {
   const { baseline } = setting;
   const goals = clientsIn(baseline).flatMap((service): Point[] => {
-    const inputs = inputsIn(service.steps);
     const atWork = sourcePoints(service, baseline);
     const ready = { service: service.name, at: 'ready', nth: service.instances } as const;
+    const hasKinds = sitesIn(inputsIn(service.steps), baseline.streams).length > 1;
+    // One more message passes before the others are held back.
+    const endsEarly = allPathsOf(service, baseline).some(
+      ({ places }, _, { length }) => length > 1 && places.at(-1)! <= atWork[0]!.nth! + 1,
+    );
     return [
       ...(atWork.length > 0 ? atWork.slice(0, SOURCES_MAX) : workPoint(service, baseline)),
-      ...(sitesIn(inputs, baseline.streams).length > 1 ? [ready] : []),
+      ...(hasKinds || endsEarly ? [ready] : []),
     ];
   });
   return goals.length > 0 ? goals.map((point) => ({ points: [point] })) : noWork(baseline);

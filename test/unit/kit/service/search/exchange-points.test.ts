@@ -400,3 +400,13 @@ it('an early outage under load comes whatever the sizes of the messages are', ()
     expect(Math.min(...places), `seed ${seed}`).toBeLessThanOrEqual(3);
   }
 });
+
+it.each([2, 5, 8])('message %i is the first that needs the dependency', (number) => {
+  const sent = MESSAGES.slice(number - 1).map(({ beganMs }) => [beganMs + 1, 20, 1] as const);
+  const sends = MESSAGES.map(({ subject }) => subject);
+  const baseline = { ...baselineOf(onConnection(sent)), sends, sentByTest: 8, sentSingly: 8 };
+  const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  const isMet = goals.some(({ points: [point] }) => point!.at === 'idle' && point!.hold === number);
+  const isNamed = exchangesLeftOut(baseline).join().includes('before the last message');
+  expect([isMet, isNamed]).toEqual([number < 8, number === 8]);
+});
