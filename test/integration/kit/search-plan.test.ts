@@ -1202,7 +1202,7 @@ describe('the result', () => {
     const baseline = baselineOf(slow, { steps });
     expect(
       pointsOf(baseline, 'partition').map(({ consumer, stream, at }) => consumer ?? stream ?? at),
-    ).toEqual(['books', 'MAIL', 'refunds', 'ready', 'idle']);
+    ).toEqual(['books', 'MAIL', 'refunds', 'ready', 'test']);
     expect(resultOf(baseline, optionsOf('partition'), () => proved('')).last).toContain(
       'a partition during the work on audit: IN',
     );
@@ -1786,7 +1786,7 @@ describe('a partition', () => {
 it.each([
   [[], []],
   [[1], [{ at: 'ready' }]],
-  [[4, 6], [{ at: 'idle', nth: 5, hold: 6 }]],
+  [[4, 6], [{ at: 'test', nth: 6, hold: 6, quiet: '300ms' }]],
 ])('with terms at %j, a partition comes before and within that path', (terms: number[], added) => {
   const messages = work([1, 1], 'serial', () => 0).map((each, at) =>
     terms.includes(at) ? { ...each, end: 'term' as const } : each,

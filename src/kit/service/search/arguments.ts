@@ -51,11 +51,11 @@ export function checkPoint(point: FaultPoint): void {
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
   if (point.quiet !== undefined) {
     parsePositiveDuration('arm: quiet', point.quiet);
-    const mayWait = fault === 'sigterm' || point.idleClose === true;
+    const mayWait = fault === 'sigterm' || fault === 'partition' || point.idleClose === true;
     if (!mayWait || (at !== 'idle' && at !== 'ready' && at !== 'test'))
       throw ruleError(
         'arm',
-        "quiet needs fault: 'sigterm' or idleClose: true, and at: 'idle', 'ready' or 'test'",
+        "quiet needs fault: 'sigterm' or 'partition' or idleClose: true, and at: 'idle', 'ready' or 'test'",
       );
   }
   for (const key of FLAGS) {

@@ -76,10 +76,17 @@ export const withinLatePaths: Choice = (early, service, baseline) => {
   const within = (number: number): number =>
     late.filter(([first, last]) => first <= number && number < Math.min(last, end)).length;
   return late
-    .flatMap(([first]) => (within(first) > 0 ? first : []))
+    .flatMap(([first]) => (within(first) > 0 && first >= (service.sentBefore ?? 0) ? first : []))
     .sort((one, other) => within(other) - within(one))
     .slice(0, 1)
-    .map((number) => idleBefore(number + 1, service, baseline));
+    .map((number) => ({
+      service: service.name,
+      // One at `idle` would last only until its consumers expire.
+      at: 'test',
+      nth: number + 1 - (service.sentBefore ?? 0),
+      hold: number + 1,
+      quiet: `${baseline.quietMs}ms`,
+    }));
 };
 
 /** A message that another service has passed on has no number, so its place has to do. One more has to follow. */
