@@ -56,8 +56,8 @@ export class Disturbances {
 
   /** The partitions that are in effect. */
   readonly partitions = new Set<string>();
-  /** The servers whose files were truncated. */
-  readonly damaged = new Set<string>();
+  /** By stream: the servers on which its files were truncated. */
+  readonly damaged = new Map<string, Set<string>>();
 
   /** When the latest fault began that can lose messages or move leaders. */
   get lastUpsetMs(): number {

@@ -319,8 +319,12 @@ export class FaultSchedule {
     for (const progress of this.#progress.values())
       progress.cutOff = progress.cutOff.filter((each) => each !== server);
     monitor.erased(server, 'memory');
-    const { kind } = this.#progress.get(event.by!)!.outcome;
-    if (kind === 'truncate') disturbances.damaged.add(server);
+    const {
+      fault,
+      outcome: { kind },
+    } = this.#progress.get(event.by!)!;
+    for (const name of kind === 'truncate' ? fault.streams : [])
+      getOrInsert(disturbances.damaged, name, () => new Set()).add(server);
     if (kind !== 'stop' && kind !== 'upgrade') monitor.erased(server, 'buffer');
     if (factsOf(kind).losesDisk === true) monitor.erased(server, 'file');
   }

@@ -1,6 +1,7 @@
 /** The end of a run: judges origins before their mirrors, and reads each stream until it is decided. */
 import { numberOf } from '../base/json.js';
 import { hasSources } from './config.js';
+import { removesMessages } from './limits.js';
 import { Replicas } from './replicas.js';
 import type { JudgeOptions } from './stream-copies.js';
 import { SERIES_READING, StreamJudge, type Judgement } from './stream-judge.js';
@@ -16,6 +17,13 @@ import type { TestedStream } from './stream.js';
 /** A short `max_age` may empty a stream before it is read. It then gets new messages. */
 const READINGS_MAX = 4;
 
+interface Family {
+  /** An origin, and then its mirrors. */
+  readonly members: readonly TestedStream[];
+  /** Of their first reading. */
+  readonly first: Promise<Judgement[]>;
+}
+
 /**
  * Errors: interrupted.
  *
@@ -26,27 +34,45 @@ export async function judgeStreams(
   options: JudgeOptions,
   untilAnswering: () => Promise<void>,
 ): Promise<StreamResult[]> {
+  const aggregates = streams.filter(({ config }) => hasSources(config));
   const families = streams
     .filter(({ origin }) => origin === null)
     .map((origin) => {
-      const mirrors = streams.filter(
-        (stream) => stream.origin === origin && !hasSources(stream.config),
-      );
-      return judgeFamily(origin, mirrors, options);
+      const mirrors = streams.filter((each) => each.origin === origin && !hasSources(each.config));
+      const members = [origin, ...mirrors];
+      return {
+        members,
+        first: judgeOnce(
+          members.map((each) => new StreamJudge(each, options)),
+          1,
+        ),
+      };
     });
-  const judgements = (await Promise.all(families)).flat();
-  const aggregates = streams.filter(({ config }) => hasSources(config));
+  const feeds = ({ members }: Family, { origins }: TestedStream): boolean =>
+    origins.some((each) => members.includes(each));
+  // The series of its sources would push evidence out of a stream with limits, so it is also read before.
+  const early = new Map(
+    aggregates
+      .filter((stream) => stream.periods(0).some(removesMessages))
+      .map((stream) => {
+        const firsts = families.filter((each) => feeds(each, stream)).map(({ first }) => first);
+        return [
+          stream,
+          Promise.all(firsts).then((all) => judgeAggregate(stream, all.flat(), options)),
+        ];
+      }),
+  );
+  const judging = families.map(async (family) => {
+    await Promise.all(
+      [...early].flatMap(([stream, read]) => (feeds(family, stream) ? [read] : [])),
+    );
+    return await judgeFamily(family, options);
+  });
+  const judgements = (await Promise.all(judging)).flat();
   const judged = await Promise.all(
-    aggregates.map(async (stream) => {
-      const judge = new StreamJudge(stream, options);
-      const failed = judgements.find(
-        ({ result, isSound }) =>
-          !isSound && stream.origins.some((each) => each.name === result.name),
-      );
-      if (failed !== undefined) return judge.unjudged(failed.result.name);
-      await judge.lift(1);
-      return await judge.judge(await judge.examine(null));
-    }),
+    aggregates.map(async (each) =>
+      judgeAggregate(each, judgements, options, await early.get(each)),
+    ),
   );
   // While one of them waits, it publishes to sources that it may share with another.
   const rested = await Promise.all(
@@ -64,17 +90,17 @@ export async function judgeStreams(
  * too, because one symptom must not hide another.
  */
 async function judgeFamily(
-  origin: TestedStream,
-  mirrors: readonly TestedStream[],
+  { members, first }: Family,
   options: JudgeOptions,
 ): Promise<Judgement[]> {
+  const origin = members[0]!;
   const judgements = new Map<TestedStream, Judgement>();
   const judgeOf = (stream: TestedStream): StreamJudge =>
     new StreamJudge(stream, options, judgements.get(stream)?.reasons);
-  let open = [origin, ...mirrors];
+  let open = members;
   for (let reading = 1; open.length > 0 && reading <= READINGS_MAX; reading++) {
     const streams = [...new Set([origin, ...open])];
-    const own = await judgeOnce(streams.map(judgeOf), reading);
+    const own = await (reading === 1 ? first : judgeOnce(streams.map(judgeOf), reading));
     const isOpen = (stream: TestedStream): boolean => {
       const judgement = own[streams.indexOf(stream)]!;
       return (
@@ -89,6 +115,23 @@ async function judgeFamily(
   return await Promise.all(
     [...judgements].map(([stream, judgement]) => atRest(stream, judgement, options)),
   );
+}
+
+/** @param others  include those of its sources */
+async function judgeAggregate(
+  stream: TestedStream,
+  others: readonly Judgement[],
+  options: JudgeOptions,
+  earlier?: Judgement,
+): Promise<Judgement> {
+  if (earlier?.works === false && earlier.result.symptom !== null) return earlier;
+  const judge = new StreamJudge(stream, options, earlier?.reasons);
+  const failed = others.find(
+    ({ result, isSound }) => !isSound && stream.origins.some(({ name }) => name === result.name),
+  );
+  if (failed !== undefined) return judge.unjudged(failed.result.name);
+  await judge.lift(1);
+  return await judge.judge(await judge.examine(null));
 }
 
 function goesOn({ works, result }: Judgement): boolean {

@@ -50,7 +50,11 @@ export class LastLook {
       ...goneAfterReading(this.#stream, copies, disturbances),
       ...this.#stream.consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
       ...this.#stream.alterations.obstacles,
-      ...this.#stream.watch.order.obstacles(seen?.held.keys() ?? [], disturbances),
+      ...this.#stream.watch.order.obstacles(
+        seen?.held.keys() ?? [],
+        disturbances,
+        checked.removedMs,
+      ),
       ...(overwritten === null ? [] : [overwritten]),
     ];
     return [...changes, ...found.map(symptomOf)];

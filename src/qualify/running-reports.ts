@@ -11,9 +11,9 @@ import type { Obstacle } from './symptoms.js';
 const LASTING = { reports: 3, ms: 3_000 };
 
 /** The replicas whose reports no store could give. @param damaged  the servers whose files were truncated */
-export function impossibleReports(sightings: Sightings, damaged: ReadonlySet<string>): Obstacle[] {
+export function impossibleReports(sightings: Sightings, damaged?: ReadonlySet<string>): Obstacle[] {
   return [...sightings].flatMap(([server, own]): Obstacle[] => {
-    const report = damaged.has(server) ? undefined : lasting(own, isImpossible)[0];
+    const report = damaged?.has(server) ? undefined : lasting(unfolded(own), isImpossible)[0];
     if (report === undefined) return [];
     const { first, last, messages, bytes } = report;
     const size = bytes === undefined ? '' : ` of ${counted(bytes, 'byte')}`;
@@ -34,14 +34,17 @@ export function lateExpiries(
       config['allow_msg_ttl'] === true || limitOf(config, 'subject_delete_marker_ttl') < Infinity,
   );
   if (mayOutlive) return [];
-  return [...sightings].flatMap(([server, own]): Obstacle[] => {
+  const agesMs = (fromMs: number, untilMs: number): number[] =>
+    configsIn(periods, fromMs, untilMs).map((each) => limitOf(each, 'max_age') / 1e6);
+  return [...sightings].flatMap(([server, folded]): Obstacle[] => {
+    const own = unfolded(folded);
     const timesMs = own.map(({ atMs }) => atMs);
     const overdue = ({ first, messages, atMs }: Sighting): number => {
       // A timer keeps the age with which it was set.
-      const ageMs =
-        maxOf(configsIn(periods, 0, atMs).map((each) => limitOf(each, 'max_age'))) / 1e6;
+      const ageMs = maxOf([0, ...agesMs(0, atMs).filter(Number.isFinite)]);
       const then = own[countBelow(timesMs, atMs - ageMs - EXPIRY_GRACE_MS) - 1];
-      if (then === undefined || isStruck(then.atMs, atMs) || isHeld(then.atMs, atMs)) return 0;
+      if (then === undefined || agesMs(then.atMs, atMs).includes(Infinity)) return 0;
+      if (isStruck(then.atMs, atMs) || isHeld(then.atMs, atMs)) return 0;
       return Math.min(messages, then.last - first + 1);
     };
     const amount = maxOf(lasting(own, (each) => overdue(each) > 0).map(overdue));
@@ -55,6 +58,16 @@ function isImpossible({ first, last, messages, bytes }: Report): boolean {
   return messages > last - first + 1 || (bytes !== undefined && (bytes === 0) !== (messages === 0));
 }
 
+/** A report that has stayed the same stands for one in each second. */
+function unfolded(own: readonly Sighting[]): Sighting[] {
+  return own.flatMap(({ atMs, untilMs = atMs, ...report }) =>
+    Array.from({ length: Math.floor((untilMs - atMs) / 1_000) + 1 }, (_, second) => ({
+      ...report,
+      atMs: atMs + 1_000 * second,
+    })),
+  );
+}
+
 /** The reports by which a flaw has lasted. */
 function lasting(own: readonly Sighting[], isFlawed: (report: Sighting) => boolean): Sighting[] {
   let from = 0;
@@ -63,8 +76,6 @@ function lasting(own: readonly Sighting[], isFlawed: (report: Sighting) => boole
       from = at + 1;
       return false;
     }
-    const { atMs, untilMs } = report;
-    const reports = at - from + (untilMs === undefined ? 1 : 2);
-    return reports >= LASTING.reports && (untilMs ?? atMs) - own[from]!.atMs >= LASTING.ms;
+    return at - from + 1 >= LASTING.reports && report.atMs - own[from]!.atMs >= LASTING.ms;
   });
 }

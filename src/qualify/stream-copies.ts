@@ -191,7 +191,7 @@ export class StreamCopies {
       passedUntilMs,
       overMs,
       isVoid,
-      damaged,
+      damaged: damaged.get(stream.name) ?? new Set(),
       ...history,
     };
   }

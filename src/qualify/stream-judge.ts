@@ -206,7 +206,11 @@ export class StreamJudge {
       ...flaws,
       ...this.#wrongUnderLoad(),
       ...this.#pauses(checked),
-      ...this.stream.watch.order.obstacles(seen?.held.keys() ?? [], this.#options.disturbances),
+      ...this.stream.watch.order.obstacles(
+        seen?.held.keys() ?? [],
+        this.#options.disturbances,
+        checked.removedMs,
+      ),
     ]);
     pushAll(
       this.#obstacles,
@@ -238,7 +242,7 @@ export class StreamJudge {
     const lastLook = async (): Promise<Reason[]> =>
       this.#doubts.unlessErased([
         ...(await look.since(reading)),
-        ...this.#contradictions(found).map(symptomOf),
+        ...[...this.#contradictions(found), ...this.#wrongUnderLoad()].map(symptomOf),
       ]);
     return { result, reasons, works, isSound, lastLook };
   }
@@ -291,11 +295,11 @@ export class StreamJudge {
   }
 
   #wrongUnderLoad(): Obstacle[] {
-    const { watch, hasMarkers } = this.stream;
+    const { name, watch, hasMarkers } = this.stream;
     const { disturbances } = this.#options;
     const periods = this.stream.periods(Infinity);
     return [
-      ...impossibleReports(watch.sightings, disturbances.damaged),
+      ...impossibleReports(watch.sightings, disturbances.damaged.get(name)),
       ...(hasMarkers ? [] : lateExpiries(watch.sightings, periods, disturbances)),
     ];
   }

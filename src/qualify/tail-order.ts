@@ -57,13 +57,20 @@ export class TailOrder {
     return [...this.#samples.values()].some(([one, next]) => !faults.isStruck(one.atMs, next.atMs));
   }
 
-  /** @param held  the sequences of the stream's messages at the end */
-  obstacles(held: Iterable<number>, faults: Excuses): Obstacle[] {
+  /**
+   * @param held  the sequences of the stream's messages at the end
+   * @param removedMs  a replica that replays its log holds expired messages again for a while
+   */
+  obstacles(
+    held: Iterable<number>,
+    faults: Excuses,
+    removedMs: (seq: number) => number,
+  ): Obstacle[] {
     const seqs = [...held].sort((one, other) => one - other);
     const jumps = this.#jumps.filter(([one, next]) => !faults.isStruck(one.atMs, next.atMs));
     const skipped = jumps.flatMap(([before, after]) => {
       const { from, to } = windowOf(seqs, { first: before.seq + 1, last: after.seq - 1 });
-      return seqs.slice(from, to);
+      return seqs.slice(from, to).filter((seq) => removedMs(seq) > after.atMs);
     });
     const back = [
       ...jumps.filter(([before, after]) => after.seq <= before.seq),

@@ -45,3 +45,24 @@ it.each<[string, number, Json, number[], number[]]>([
   const found = lateExpiries(sightings, [{ facts, fromMs: 0, untilMs: Infinity }], disturbances);
   expect(found.map(({ amount }) => amount)).toEqual(amounts);
 });
+
+it.each([
+  [5_000, 1],
+  [15_000, 0],
+])('a full stream stands still, with a max_age from %i ms on', (setMs, found) => {
+  const full = { first: 1, last: 5, messages: 5 };
+  const sightings = new Map([
+    [
+      'n1',
+      [
+        { ...full, atMs: 0 },
+        { ...full, atMs: 500, untilMs: 30_000 },
+      ],
+    ],
+  ]);
+  const periods = [
+    { facts: factsOfConfig({ name: 'S' }), fromMs: 0, untilMs: setMs },
+    { facts: factsOfConfig({ name: 'S', max_age: 4e9 }), fromMs: setMs, untilMs: Infinity },
+  ];
+  expect(lateExpiries(sightings, periods, new Disturbances())).toHaveLength(found);
+});

@@ -35,7 +35,7 @@ it.each<[number[], Given, string[]]>([
   [[1, 2], { start: 3 }, []],
   [[3], { atMs: 107_000 }, ['skipped 2']],
 ])('it delivers %j, with %j', (seqs, given, found) => {
-  const obstacles = orderOf(seqs, given).obstacles([5, 1, 2, 3], faults);
+  const obstacles = orderOf(seqs, given).obstacles([5, 1, 2, 3], faults, () => Infinity);
   expect(obstacles.map(({ symptom, amount }) => `${symptom} ${amount}`)).toEqual(found);
 });
 
@@ -50,5 +50,12 @@ it.each<[number[], Given, boolean]>([
 
 it('a message without a sequence is changed', () => {
   const order = Object.assign(new TailOrder(), { malformed: 2 });
-  expect(order.obstacles([], faults)).toMatchObject([{ symptom: 'changed', amount: 2 }]);
+  expect(order.obstacles([], faults, () => Infinity)).toMatchObject([
+    { symptom: 'changed', amount: 2 },
+  ]);
+});
+
+it('it may pass a message that had expired, and that a replica holds again', () => {
+  const order = orderOf([3], { atMs: 107_000 });
+  expect(order.obstacles([1, 2], faults, (seq) => seq * 100_000)).toMatchObject([{ amount: 1 }]);
 });
