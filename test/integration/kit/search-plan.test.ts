@@ -1786,6 +1786,10 @@ describe('a partition', () => {
 it.each([
   [[], []],
   [[1], [{ at: 'ready' }]],
+  [
+    [0, 2],
+    [{ at: 'ready' }, { at: 'test', hold: 2 }],
+  ],
   [[4, 6], [{ at: 'test', nth: 6, hold: 6, quiet: '300ms' }]],
 ])('with terms at %j, a partition comes before and within that path', (terms: number[], added) => {
   const messages = work([1, 1], 'serial', () => 0).map((each, at) =>
@@ -1800,7 +1804,12 @@ it('the replies with each status get their own points', () => {
   const steps = stepsOf(messages).map(({ stream: _, consumer: __, seq, ...step }): TimedStep => {
     const status = statuses[seq! - 1]!;
     if (step.kind === 'delivery') return { ...step, kind: 'request' };
-    return { ...step, kind: 'reply', status, ...(status >= 400 && { rejection: 'invalid' }) };
+    return {
+      ...step,
+      kind: 'reply',
+      status: String(status),
+      ...(status >= 400 && { rejection: 'invalid' }),
+    };
   });
   const points = pointsOf(
     baselineOf(messages, { steps: withRareStatuses(steps, []) }),

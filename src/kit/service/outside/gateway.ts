@@ -129,8 +129,9 @@ async function forward(
   return passes ? response : 'broken';
 }
 
-function outcomeOf(status: number): Pick<Step, 'status' | 'rejection'> {
-  return status < 400 ? { status } : { status, rejection: status === 429 ? 'busy' : 'invalid' };
+function outcomeOf(code: number): Pick<Step, 'status' | 'rejection'> {
+  const status = String(code);
+  return code < 400 ? { status } : { status, rejection: code === 429 ? 'busy' : 'invalid' };
 }
 
 async function readWhole(head: IncomingMessage): Promise<Whole | Failure> {

@@ -30,7 +30,7 @@ import { storedLabel, type OpenRequest, type Step, type Traffic } from './traffi
 const STATUS = /^NATS\/1\.0 \d/;
 const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
 const SERVICE_ERROR = /^Nats-Service-Error(-Code)?:/im;
-const ERROR_CODE = /^Nats-Service-Error-Code: *(\d{1,9})/im;
+const ERROR_CODE = /^Nats-Service-Error-Code: *([\w.-]{1,64})/im;
 const ID = /^Nats-Msg-Id:.*/im;
 const INBOX = '_INBOX.';
 
@@ -286,7 +286,7 @@ export class ClientObserver implements ConnectionObserver {
       if (isStored && !this.#onPublish(frame, connection) && connection.isOpen) return false;
       const rejection = SERVICE_ERROR.test(frame.headers) && { rejection: 'invalid' as const };
       const code = ERROR_CODE.exec(frame.headers);
-      const status = code && { status: Number(code[1]) };
+      const status = code && { status: code[1]! };
       return this.finish({ ...request, ...rejection, ...status, kind: 'reply' }, connection);
     }
     const pulled = pulledConsumer(subject);

@@ -64,7 +64,7 @@ export interface Step {
   /** Of a reply: it has an HTTP status from 400 to 499, or the error header of NATS services. `busy` is 429. */
   readonly rejection?: 'invalid' | 'busy';
   /** Of a reply: its HTTP status, or the error code of NATS services. */
-  readonly status?: number;
+  readonly status?: string;
   /** In the trial without a fault: other replies of its kind have a more common one. */
   readonly hasRareStatus?: boolean;
   /** Of an HTTP request: which of the service's ports it came to, from 1. */

@@ -16,7 +16,7 @@ import {
   type PointFinder,
 } from './goal.js';
 import { idleBefore } from './idle-points.js';
-import { afterLastOpening, idleCloses, leavesClosesOut } from './kept-connections.js';
+import { afterLastOpening, causesIn, idleCloses, leavesClosesOut } from './kept-connections.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { deliveryKey, pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
@@ -203,7 +203,7 @@ function usesIn(baseline: Baseline): Use[] {
       const background = backgroundGoals(exchanges, { known, struck, inHandlers }, where);
       const loaded = loadGoals(service, exchanges, struck.length > 0 ? known : [], baseline);
       const kinds = sites.map(handlerAt);
-      const setUps = setUpsIn([...kinds, ...paths], baseline);
+      const setUps = setUpsIn([...kinds, ...paths], sample, baseline);
       const ofKinds = [
         ...beforeEach(setUps, service, baseline),
         ...kindPoints(kinds, loaded.underLoad[0]?.shape, service, baseline),
@@ -254,7 +254,13 @@ function loadGoals(
  * The numbers of the test's messages that may set something up, which their handler then keeps: its first
  * that opens a connection, and its first with any exchange, if that has more than the others.
  */
-function setUpsIn(handlers: readonly Handler[], { sends, services, paced }: Baseline): number[] {
+function setUpsIn(
+  handlers: readonly Handler[],
+  inputs: readonly TimedStep[],
+  baseline: Baseline,
+): number[] {
+  const { sends, services, paced } = baseline;
+  const causeOf = causesIn(inputs, baseline);
   const numberOf = numbersOf(paced?.services ?? services, sends);
   const numbers = handlers.filter(needsAny).flatMap(({ all, typical }, place) => {
     const first = all.find(({ own }) => own.length > 0)!;
@@ -262,8 +268,8 @@ function setUpsIn(handlers: readonly Handler[], { sends, services, paced }: Base
     return (
       [opener ?? [], first.own.length > typical.own.length ? first : []]
         .flat()
-        // A message from another service has no number in the test. The first such message counts as 1.
-        .flatMap(({ step }) => numberOf(step) ?? (place === 0 ? 1 : []))
+        // A message from another service has no number in the test. The first one takes that of its cause.
+        .flatMap(({ step }) => numberOf(step) ?? (place === 0 ? causeOf(step) || 1 : []))
     );
   });
   return [...new Set(numbers)];
@@ -275,8 +281,11 @@ function beforeEach(
   service: KnownService,
   baseline: Baseline,
 ): Point[] {
+  // The requests of the test's own client are not counted.
+  const hasOwnClient =
+    baseline.sentByTest === 0 && service.steps.some(({ kind }) => kind === 'request');
   return numbers
-    .filter((number) => number < baseline.sentByTest)
+    .filter((number) => number < baseline.sentByTest || hasOwnClient)
     .map((number) => idleBefore(number, service, baseline))
     .filter(({ at }) => at !== 'ready' || service === baseline.services.at(-1));
 }

@@ -1,6 +1,6 @@
 /** The points at which a service has finished all that it has received. */
 import { maxOf, minOf } from '../../../base/collections.js';
-import { inputsIn, type Step } from '../proxy/traffic.js';
+import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
@@ -56,9 +56,9 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
 
 /**
  * A path may keep a handle from its first message, which a new connection makes stale. A partition is
- * long, so one point comes between two messages of as many late paths as possible.
+ * long, so one point comes between two messages of as many kinds and paths as possible.
  */
-export const withinLatePaths: Choice = (early, service, baseline) => {
+export const withinPaths: Choice = (early, service, baseline) => {
   if (service.isUnconnected) return [];
   const numberOf = numbersOf(baseline.services, baseline.sends);
   const spanOf = ({ steps }: { readonly steps: readonly Step[] }): [number, number] => {
@@ -66,16 +66,21 @@ export const withinLatePaths: Choice = (early, service, baseline) => {
     return [minOf(numbers), maxOf(numbers)];
   };
   const inputs = inputsIn(service.steps);
-  const late = allPathsOf(service, baseline)
-    .filter(
-      ({ steps: [first] }) => first!.among === undefined && inputs.indexOf(first!) >= early.nth,
-    )
+  // The partition during the work comes early, and lets one more message through.
+  const isMet = (steps: readonly TimedStep[]): boolean =>
+    inputs.indexOf(steps[0]!) < early.nth && inputs.indexOf(steps.at(-1)!) > early.nth;
+  const groups = [
+    ...sitesIn(inputs, baseline.streams),
+    ...allPathsOf(service, baseline).filter(({ steps }) => steps[0]!.among === undefined),
+  ];
+  const spans = groups
+    .filter(({ steps }) => steps.length < inputs.length && !isMet(steps))
     .map(spanOf);
   // Each source has to give work again.
   const end = minOf(sourcesIn(inputs, baseline.streams).map((source) => spanOf(source)[1]));
   const within = (number: number): number =>
-    late.filter(([first, last]) => first <= number && number < Math.min(last, end)).length;
-  return late
+    spans.filter(([first, last]) => first <= number && number < Math.min(last, end)).length;
+  return spans
     .flatMap(([first]) => (within(first) > 0 && first >= (service.sentBefore ?? 0) ? first : []))
     .sort((one, other) => within(other) - within(one))
     .slice(0, 1)

@@ -50,7 +50,7 @@ export function afterLastOpening(
 }
 
 /** Returns the number of the test's message that has led to one of these, perhaps through other services; 0: not known. */
-function causesIn(
+export function causesIn(
   inputs: readonly TimedStep[],
   { paced, services, sends, sentByTest }: Baseline,
 ): (input: TimedStep) => number {

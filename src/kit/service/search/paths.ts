@@ -151,7 +151,8 @@ function endingOf({
   rejection,
   isTerminatedDownstream,
 }: Step): string {
-  if (hasRareStatus === true) return ` before status ${status!}`;
+  if (hasRareStatus === true)
+    return status === undefined ? ' before an error without a code' : ` before status ${status}`;
   if (rejection !== undefined) return ' before a rejection';
   return ENDINGS[kind] ?? (isTerminatedDownstream === true ? ' before a term downstream' : '');
 }

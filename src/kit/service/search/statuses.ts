@@ -9,7 +9,7 @@ export function withRareStatuses(
   steps: readonly TimedStep[],
   streams: readonly KnownStream[],
 ): TimedStep[] {
-  const replies = steps.filter(({ status }) => status !== undefined);
+  const replies = steps.filter(({ status, rejection }) => (status ?? rejection) !== undefined);
   const paths = sitesIn(replies, streams).flatMap((site) => partsOf(site, pathSuffix));
   const rare = new Set(
     paths.flatMap(({ steps: own }) => {

@@ -180,10 +180,16 @@ function wasAway(
   const text = `${seen}, which ${counted(messages, 'message')} met`;
   if (point.begins !== undefined) return proved(text, [longer]);
   // Before its first message a service need not have a connection.
-  if (!isBeforeWork(point))
+  if (!isBeforeWork(point)) {
+    const isUnmet = point.at === 'idle' && messages === 0;
+    const gaps = [
+      longer,
+      ...(isUnmet ? [`a message during each idle outage of ${listed(names)}`] : []),
+    ];
     return closed > asking
-      ? { ...proved(text, [longer]), tested: [idle] }
-      : proved(text, [longer, idle]);
+      ? { ...proved(text, gaps), tested: [idle] }
+      : proved(text, [...gaps, idle]);
+  }
   const first = `an outage of ${listed(names)} at the first message of ${point.service ?? 'a service'}`;
   return proved(text, messages > 0 ? [longer] : [longer, first]);
 }

@@ -53,3 +53,10 @@ it.each([
   const { notTested } = wasInterrupted({ ...outage, isRefusing: true }, { point });
   expect(notTested.includes('an outage of db that closes an idle connection')).toBe(isNamed);
 });
+
+it.each([0, 1])('an idle outage that %i messages have met', (messages) => {
+  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages, closed: 1, asking: 0 };
+  const point = { fault: 'dependencyOutage', at: 'idle' } as const;
+  const { notTested } = wasInterrupted({ ...outage, isRefusing: true }, { point });
+  expect(notTested.includes('a message during each idle outage of db')).toBe(messages === 0);
+});
