@@ -269,3 +269,12 @@ it.each([
     expect(miscount(copy, true, true).flatMap((each) => each.parts)).toEqual(parts);
   },
 );
+
+it.each([
+  [4, []],
+  [5, [{ parts: ['first sequence'], amount: 1 }]],
+])('an empty copy at 3 reports %i as its first sequence', (first, found) => {
+  const before = { first, last: 3, messages: 0 };
+  const copy = { server: 'n1', held: new Map(), upTo: Infinity, before, after: before };
+  expect(miscount(copy, true, false)).toMatchObject(found);
+});

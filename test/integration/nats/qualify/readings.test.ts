@@ -15,6 +15,7 @@ import { Room } from '../../../../src/qualify/room.js';
 import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import { SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
+import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, type Harm } from './harmed.js';
@@ -333,9 +334,18 @@ onServers('the readings of a stream', () => {
     });
     const config = { name: 'JOBS', retention: 'workqueue', num_replicas: 3 };
     const { summary } = await runHarmed({ streams: [{ config }] });
+    // If the queue stays empty for 3 s, bytes without messages are a further part.
     expect(summary.streams[0]!.symptoms).toMatchObject([
-      { symptom: 'misreported', parts: ['bytes'] },
+      { symptom: 'misreported', parts: expect.arrayContaining(['bytes']) },
     ]);
+  });
+
+  it('of a stream with sources and limits also come before the series of its source', async () => {
+    const examine = vi.spyOn(StreamJudge.prototype, 'examine');
+    const streams = [{ name: 'S' }, { name: 'ALL', sources: [{ name: 'S' }], max_msgs: 300 }];
+    await runHarmed({ servers: 1, streams: streams.map((config) => ({ config })) });
+    const names = examine.mock.contexts.map((judge) => (judge as StreamJudge).stream.name);
+    expect(names).toEqual(['S', 'ALL', 'S', 'ALL']);
   });
 
   it('end with the expiry of a stream with sources too', async () => {

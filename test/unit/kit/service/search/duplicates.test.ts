@@ -78,3 +78,7 @@ it('rejected messages do not stand for those without a duplicate', () => {
   );
   expect(repairedKinds(steps, [])).toHaveLength(1);
 });
+
+it('a kind that is one message and its duplicate is named', () => {
+  expect(repairedKinds(handle('aa'), [])).toHaveLength(1);
+});
