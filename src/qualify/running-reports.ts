@@ -22,18 +22,14 @@ export function impossibleReports(sightings: Sightings, damaged?: ReadonlySet<st
   });
 }
 
-/** The replicas that kept a message beyond `max_age` while no fault was in effect. */
+/** The replicas that kept a message beyond `max_age` while no fault was in effect. Not for streams with delete markers. */
 export function lateExpiries(
   sightings: Sightings,
   periods: readonly LimitPeriod[],
   { isStruck, isHeld }: Pick<Disturbances, 'isStruck' | 'isHeld'>,
 ): Obstacle[] {
-  // A delete marker, or a message with a time to live, may outlive `max_age`.
-  const mayOutlive = configsIn(periods, 0, Infinity).some(
-    (config) =>
-      config['allow_msg_ttl'] === true || limitOf(config, 'subject_delete_marker_ttl') < Infinity,
-  );
-  if (mayOutlive) return [];
+  // A message with a time to live may outlive `max_age`.
+  if (periods.some(({ facts }) => facts.config['allow_msg_ttl'] === true)) return [];
   const agesMs = (fromMs: number, untilMs: number): number[] =>
     configsIn(periods, fromMs, untilMs).map((each) => limitOf(each, 'max_age') / 1e6);
   return [...sightings].flatMap(([server, folded]): Obstacle[] => {

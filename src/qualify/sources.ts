@@ -126,7 +126,7 @@ export function checkSources(
   };
 }
 
-/** Returns when a copy was seen to have a later message of one source for good. Infinite: never. */
+/** For a sequence of a source, returns since when the copy has held a later message of that source, or Infinity. */
 function passingRule(
   { sightings }: SourcesExpectation,
   { server, held }: Copy,

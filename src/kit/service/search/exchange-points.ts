@@ -18,7 +18,7 @@ import {
 import { idleBefore } from './idle-points.js';
 import { afterLastOpening, causesIn, idleCloses, leavesClosesOut } from './kept-connections.js';
 import { AFTERMATH_MS } from './pacer.js';
-import { deliveryKey, pathsOf } from './paths.js';
+import { allPathsOf, deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
 import { sitesIn, type Site, type Source } from './sites.js';
 import { idlePoint } from './work-points.js';
@@ -180,9 +180,10 @@ function usesIn(baseline: Baseline): Use[] {
       const where = { service: service.name, dependency };
       const sites = sitesIn(inputsIn(paced.steps), baseline.streams);
       const handlerAt = (site: Site<TimedStep>): Handler => handlerOf(site, paced.steps, inTurn);
-      const paths = sites
-        .flatMap((site) => pathsOf(site, paced.steps))
-        .map((path) => ({ ...handlerAt(path), ...path.aim }));
+      const paths = allPathsOf(paced, baseline).map((path) => ({
+        ...handlerAt(path),
+        ...path.aim,
+      }));
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
       const late = inTurn.filter(({ atMs }) => atMs > lastMs).slice(0, SAMPLE.exchanges);
       const polls = late.length > 0;

@@ -336,7 +336,7 @@ onServers('the readings of a stream', () => {
     const { summary } = await runHarmed({ streams: [{ config }] });
     // If the queue stays empty for 3 s, bytes without messages are a further part.
     expect(summary.streams[0]!.symptoms).toMatchObject([
-      { symptom: 'misreported', parts: expect.arrayContaining(['bytes']) },
+      { symptom: 'misreported', parts: expect.toBeOneOf([['bytes'], ['bytes', 'reports']]) },
     ]);
   });
 
