@@ -7,7 +7,13 @@ import { counted } from '../base/text.js';
 import { FULL_REFUSAL, limitOf, mayRefuse } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import { bytesOf, type Published, type Refused } from './ledger.js';
-import { configsIn, RECORD_BYTES, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
+import {
+  configsIn,
+  LIMITED_FIELDS,
+  RECORD_BYTES,
+  RECORD_BYTES_MAX,
+  type LimitPeriod,
+} from './limits.js';
 import { countBelow, reportsIn, type Sighting, type Sightings } from './sightings.js';
 import { shareOf, type Obstacle } from './symptoms.js';
 
@@ -68,11 +74,7 @@ function takenWithoutRoom(history: History): Obstacle[] {
     (config) =>
       config['allow_rollup_hdrs'] === true || limitOf(config, 'max_msgs_per_subject') < Infinity,
   );
-  const fields = [
-    ['max_msgs', 'messages'],
-    ['max_bytes', 'bytes'],
-  ] as const;
-  return fields.flatMap(([key, field]): Obstacle[] => {
+  return LIMITED_FIELDS.flatMap(([key, field]): Obstacle[] => {
     const isOver = ({ atMs }: Sighting): boolean => {
       const limits = configsIn(history.periods, mayReplace ? 0 : atMs, atMs).map((config) =>
         config['discard'] === 'new' ? limitOf(config, key) : Infinity,

@@ -34,6 +34,7 @@ interface Sent {
 
 export interface Exit extends Span {
   readonly server: string;
+  readonly isWiped: boolean;
 }
 
 interface Upset extends Span {
@@ -92,8 +93,8 @@ export class Disturbances {
     for (const [id, { untilMs }] of this.#upsets) if (untilMs === Infinity) this.release(id, atMs);
   }
 
-  exit(server: string, fromMs: number): void {
-    this.#exits.push({ server, fromMs, untilMs: Infinity });
+  exit(server: string, fromMs: number, isWiped = false): void {
+    this.#exits.push({ server, isWiped, fromMs, untilMs: Infinity });
   }
 
   restart(server: string, atMs: number): void {

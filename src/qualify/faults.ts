@@ -315,7 +315,6 @@ export class FaultSchedule {
     if (event.kind === 'harness') onError(new LockstepError('harness', event.reason));
     if (event.kind !== 'exit') return;
     const server = bed.serverOf(event.slot);
-    disturbances.exit(server, Date.now());
     for (const progress of this.#progress.values())
       progress.cutOff = progress.cutOff.filter((each) => each !== server);
     monitor.erased(server, 'memory');
@@ -323,10 +322,12 @@ export class FaultSchedule {
       fault,
       outcome: { kind },
     } = this.#progress.get(event.by!)!;
+    const isWiped = factsOf(kind).losesDisk === true;
+    disturbances.exit(server, Date.now(), isWiped);
     for (const name of kind === 'truncate' ? fault.streams : [])
       getOrInsert(disturbances.damaged, name, () => new Set()).add(server);
     if (kind !== 'stop' && kind !== 'upgrade') monitor.erased(server, 'buffer');
-    if (factsOf(kind).losesDisk === true) monitor.erased(server, 'file');
+    if (isWiped) monitor.erased(server, 'file');
   }
 
   #recordFault({ atMs, ...event }: FaultEvent): void {

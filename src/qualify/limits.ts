@@ -26,6 +26,12 @@ export const MARKER_BYTES = 512;
 /** A file also has the length of a message's headers. */
 export const HEADER_LENGTH_BYTES = 4;
 
+/** The limits of a whole stream, each with its field in a report. */
+export const LIMITED_FIELDS = [
+  ['max_msgs', 'messages'],
+  ['max_bytes', 'bytes'],
+] as const;
+
 /** A configuration, and when it may have been in force, in milliseconds since 1970. */
 export interface LimitPeriod {
   readonly facts: StreamFacts;

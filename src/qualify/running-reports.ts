@@ -3,7 +3,7 @@ import { maxOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import { limitOf } from './config.js';
 import type { Disturbances } from './disturbances.js';
-import { configsIn, EXPIRY_GRACE_MS, type LimitPeriod } from './limits.js';
+import { configsIn, EXPIRY_GRACE_MS, LIMITED_FIELDS, type LimitPeriod } from './limits.js';
 import { countBelow, type Report, type Sighting, type Sightings } from './sightings.js';
 import type { Obstacle } from './symptoms.js';
 
@@ -19,6 +19,29 @@ export function impossibleReports(sightings: Sightings, damaged?: ReadonlySet<st
     const size = bytes === undefined ? '' : ` of ${counted(bytes, 'byte')}`;
     const text = `${server} has reported ${counted(messages, 'message')}${size} from sequence ${grouped(first)} to ${grouped(last)}`;
     return [{ symptom: 'misreported', amount: 1, parts: ['reports'], isFinal: true, text }];
+  });
+}
+
+/** The replicas that held more than any limit so far allows. Not for streams with delete markers, nor after `discard: new`. */
+export function exceededLimits(
+  sightings: Sightings,
+  periods: readonly LimitPeriod[],
+  { isStruck }: Pick<Disturbances, 'isStruck'>,
+): Obstacle[] {
+  return LIMITED_FIELDS.flatMap(([key, field]) => {
+    const isOver = (report: Sighting): boolean => {
+      const limits = configsIn(periods, 0, report.atMs).map((config) =>
+        config['discard'] === 'new' ? Infinity : limitOf(config, key),
+      );
+      const exceeds = limits.length > 0 && (report[field] ?? 0) > maxOf(limits);
+      return exceeds && !isStruck(report.atMs, report.atMs);
+    };
+    return [...sightings].flatMap(([server, own]): Obstacle[] => {
+      const most = maxOf(lasting(unfolded(own), isOver).map((each) => each[field]!));
+      if (most <= 0) return [];
+      const text = `${server} has reported up to ${grouped(most)} ${field}, beyond its ${key}`;
+      return [{ symptom: 'lingering', amount: 1, parts: ['reports'], isFinal: true, text }];
+    });
   });
 }
 

@@ -19,6 +19,7 @@ import { markerEndsMs, unevenMarkers } from './markers.js';
 import {
   miscount,
   misnumbered,
+  missingBacklog,
   misweighed,
   startedTooLow,
   type ReportedCopy,
@@ -59,6 +60,13 @@ export interface Reading {
   readonly endMs: number;
 }
 
+interface ReadOptions {
+  /** True: a copy need not have more than it reports. */
+  readonly mayLag?: boolean;
+  /** The followers of a queue have to keep the open messages that were sent since then. */
+  readonly backlogMs?: number;
+}
+
 export class StreamCopies {
   readonly #stream: TestedStream;
   readonly #recovery: Recovery;
@@ -83,8 +91,10 @@ export class StreamCopies {
     return leader === null ? servers.slice(0, 1) : [leader];
   }
 
-  /** @param mayLag  true: a copy need not have more than it reports */
-  async read(origin: Check | null, mayLag = false): Promise<Reading> {
+  async read(
+    origin: Check | null,
+    { mayLag = false, backlogMs = Infinity }: ReadOptions = {},
+  ): Promise<Reading> {
     const readMs = Date.now();
     const { copies, failures } = await this.#copies(mayLag);
     const lookups = new Lookups(this.#options.admin, this.#stream);
@@ -108,9 +118,13 @@ export class StreamCopies {
     const periods = this.#stream.periods(Date.now());
     const { last } = this.#options.monitor.furthest(this.#stream.name);
     const weights = weightsIn(this.#stream);
+    const backlog = ledger.messages.flatMap(({ seq, sentMs }) =>
+      seq !== null && sentMs >= backlogMs && checked.removedMs(seq) === Infinity ? seq : [],
+    );
     const miscounts = [
       ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, mayHoldMarkers)),
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
+      ...this.#unread().flatMap((copy) => missingBacklog(copy, backlog)),
       ...unevenMarkers(this.#stream, copies),
       ...(mayLag ? [] : this.#stream.places.beyond(last, this.#recovery.beganMs)),
       ...lookups.obstacles(checked.removedMs, isLeaders),
@@ -132,7 +146,9 @@ export class StreamCopies {
   /** Reads it before its origin is read, and while limits can hold it back. */
   readEarly(): Promise<Reading> {
     const { origin } = this.#stream;
-    return this.read(origin && (() => checkCopies(this.#expectationOf(origin, null), [])), true);
+    return this.read(origin && (() => checkCopies(this.#expectationOf(origin, null), [])), {
+      mayLag: true,
+    });
   }
 
   selectedOf({ ledger }: TestedStream): Published[] {

@@ -5,7 +5,7 @@ import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import type { Checked } from './check.js';
 import { DATA_SYMPTOMS } from './differences.js';
-import { FULL_REFUSAL, hasSources, limitOf } from './config.js';
+import { FULL_REFUSAL, hasSources, isQueue, limitOf } from './config.js';
 import { misappliedLimits } from './discard-new.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
@@ -15,7 +15,7 @@ import { isExplained } from './places.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
 import { Room } from './room.js';
-import { impossibleReports, lateExpiries } from './running-reports.js';
+import { exceededLimits, impossibleReports, lateExpiries } from './running-reports.js';
 import {
   CONFIRM_AFTER_MS,
   StreamCopies,
@@ -72,6 +72,8 @@ export class StreamJudge {
   #isOpen = true;
   /** It has taken the sample of the first reading, and no series yet. */
   #owesSeries = false;
+  /** Since when the workers of a queue withhold acknowledgements. */
+  #backlogMs = Infinity;
 
   constructor(stream: TestedStream, options: JudgeOptions, earlier: readonly Reason[] = []) {
     this.stream = stream;
@@ -145,7 +147,19 @@ export class StreamJudge {
     if (nth === 1) await this.#step();
     const stalled = this.#stalls.flatMap(({ parts = [] }) => parts);
     if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
+    if (nth >= SERIES_READING) this.#beginBacklog();
     this.#isOpen = this.#passed(await this.#recovery.mark());
+  }
+
+  /**
+   * An empty queue refutes no count and no read. A replica of an interest stream stores nothing
+   * while it lacks the consumers, so this follows a reading that they have passed.
+   */
+  #beginBacklog(): void {
+    const { config, consumers } = this.stream;
+    if (!isQueue(config) || this.#earlier.some(concernsConsumer)) return;
+    this.#backlogMs = Date.now();
+    for (const consumer of consumers) consumer.withhold();
   }
 
   /** It goes through all servers in turn, unless one of them fails by itself. */
@@ -158,7 +172,11 @@ export class StreamJudge {
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
   async examine(origin: Check | null): Promise<Reading> {
     if (this.#isOpen) this.#passed(await this.#catchUp());
-    return await this.#confirmed(() => this.#copies.read(origin));
+    const reading = await this.#confirmed(() =>
+      this.#copies.read(origin, { backlogMs: this.#backlogMs }),
+    );
+    for (const consumer of this.stream.consumers) consumer.release();
+    return reading;
   }
 
   /** Reads a second time if the first reading finds something new. */
@@ -220,7 +238,8 @@ export class StreamJudge {
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push('finished scaling');
     if (this.stream.watch.hasFormerReplica) this.stream.untested.push(DEPARTED);
-    if (seen !== null && !keepsAny(seen, this.stream)) this.stream.untested.push(EMPTIED);
+    if (seen !== null && !this.#owesSeries && !keepsAny(seen, this.stream))
+      this.stream.untested.push(EMPTIED);
     // No further reading follows, and one symptom must not hide another.
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));
@@ -300,6 +319,7 @@ export class StreamJudge {
     const periods = this.stream.periods(Infinity);
     return [
       ...impossibleReports(watch.sightings, disturbances.damaged.get(name)),
+      ...(hasMarkers ? [] : exceededLimits(watch.sightings, periods, disturbances)),
       ...(hasMarkers ? [] : lateExpiries(watch.sightings, periods, disturbances)),
     ];
   }
@@ -382,6 +402,10 @@ function findingsOf({ checked, flaws }: Reading): Reason[] {
 
 function concernsContent(reason: Reason): boolean {
   return DATA_SYMPTOMS.some((each) => reason.symptom === each && reason.consumer === null);
+}
+
+function concernsConsumer(reason: Reason): boolean {
+  return reason.symptom !== null && reason.consumer !== null;
 }
 
 /** Only a message that has to stay refutes a count or a read. With sources, nobody knows which those are. */

@@ -27,6 +27,7 @@ import {
   selectionOf,
 } from './config.js';
 import type { StreamConfig } from './config.js';
+import { forgettingRules } from './forgetting.js';
 import {
   bytesAsRead,
   Ledger,
@@ -44,7 +45,7 @@ import {
   writesMarkers,
   type LimitPeriod,
 } from './limits.js';
-import { Places } from './places.js';
+import { Places, type PlaceRules } from './places.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 import { mayHaveAged, mayHaveOverflowed } from './reach.js';
@@ -124,7 +125,7 @@ export class TestedStream {
   readonly mixedStalls: Obstacle[] = [];
   /** The delete markers that were read, by sequence. */
   readonly markers = new Map<number, Marker>();
-  readonly #mayForget: Context['mayForget'];
+  readonly #mayForget: PlaceRules['mayForget'];
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
@@ -148,10 +149,7 @@ export class TestedStream {
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
     this.alterations = new Alterations(!hasSources(config), shared.disturbances);
     this.#admin = admin;
-    const mayForget: Context['mayForget'] = (fromMs, untilMs) =>
-      shared.disturbances
-        .exitsWhileAlone(fromMs, untilMs, this.revisions.timesAlone)
-        .some((exit) => this.watch.mayHold(exit.server, exit.fromMs));
+    const { mayForget, mayForgetAck } = forgettingRules(this, shared.disturbances);
     this.#mayForget = mayForget;
     const acknowledged = hasSources(config) ? null : this.ledger.acknowledged;
     this.places = new Places({ acknowledged, mayForget });
@@ -178,7 +176,7 @@ export class TestedStream {
       identify: this.identify,
       subjectOf: this.subjectOf,
       consumers: () => this.consumers,
-      mayForget,
+      mayForgetAck,
       mayLackMessages: () => this.mayLackMessages,
       refetchRule: this.refetchRule,
     });

@@ -35,6 +35,8 @@ export const FINAL_AFTER_MS = 3_000;
 const CARELESS_ONE_IN = { first: 20, again: 4 };
 /** An election loses confirmations in a row. After the faults, this many lapses are no chance. */
 const LAPSES_MAX = 10;
+/** Below the lowest `max_ack_pending` that an update sets. */
+const WITHHELD_MAX = 3;
 
 export interface ConsumerResult {
   readonly name: string;
@@ -69,6 +71,9 @@ export class TestedConsumer implements Client, Changeable {
   #dueMistakes = [...MISTAKES];
   /** By when the messages that its worker has ignored are due again. */
   #ignoredUntilMs = 0;
+  /** The messages that its worker ignores until `release`. */
+  readonly #withheld = new Set<Published>();
+  #withholdsFromMs = Infinity;
   /** The changes that its replicas may have, the confirmed ones first. */
   #changes: readonly Json[] = [{}];
   /** An update without an answer may still happen, so only the same one follows it. */
@@ -193,10 +198,29 @@ export class TestedConsumer implements Client, Changeable {
     void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
   }
 
+  /** Its worker leaves a few of the messages that are published from now on unacknowledged. */
+  withhold(): void {
+    this.#withholdsFromMs = Date.now();
+  }
+
+  release(): void {
+    this.#withholdsFromMs = Infinity;
+    this.#withheld.clear();
+  }
+
+  /** The consumer keeps room for other deliveries, whose wait would look like a stall. */
+  #withholds(message: Published): boolean {
+    const most = Math.min(WITHHELD_MAX, limitOf(this.answer, 'max_ack_pending') - 1);
+    if (message.sentMs >= this.#withholdsFromMs && this.#withheld.size < most)
+      this.#withheld.add(message);
+    return this.#withheld.has(message);
+  }
+
   /** Why its worker wants this delivery again. Undefined: it acknowledges it. */
   #mistakeWith(message: Published, isFirst: boolean): Cause | undefined {
     const { prng, disturbances } = this.#context;
     const mayReturn = this.#isOpen(message) && this.#left(message) > 0;
+    if (mayReturn && this.#withholds(message)) return 'the ack wait';
     if (!disturbances.areOn)
       return disturbances.overMs > 0 && isFirst && mayReturn
         ? this.#dueMistakes.shift()
@@ -234,10 +258,9 @@ export class TestedConsumer implements Client, Changeable {
 
   /** What its deliveries so far prove by themselves. */
   wrongDeliveries(seen: Seen): Obstacle[] {
-    const { mayForget, refetchRule, disturbances } = this.#context;
+    const { mayForgetAck: mayForget, refetchRule, disturbances } = this.#context;
     const mayCopyAgain = refetchRule();
     const { isUpset, isHeld, passedUntilMs, overMs } = disturbances;
-    // One replica confirms an acknowledgement before it writes it.
     const excuses = { mayForget, mayCopyAgain, isUpset, isHeld, passedUntilMs, overMs };
     const wrong = this.#deliveries.audit(this.#title, excuses, seen);
     return wrong.map((each) => ({ ...each, consumer: this.name }));

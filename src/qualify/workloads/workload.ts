@@ -44,8 +44,8 @@ export interface Context {
   readonly subjectOf: (message: Published) => string | null;
   /** Those that the run reads. */
   readonly consumers: () => readonly Changeable[];
-  /** Whether the only copy of a consumer can have lost its latest state between these times. */
-  readonly mayForget: (fromMs: number, untilMs: number) => boolean;
+  /** Whether the only copy of a consumer can have lost an acknowledgement of the first time by the second. */
+  readonly mayForgetAck: (fromMs: number, untilMs: number) => boolean;
   /** Whether a limit or a client can have removed a message. */
   readonly mayLackMessages: () => boolean;
   /**

@@ -3,7 +3,11 @@ import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
-import { impossibleReports, lateExpiries } from '../../../src/qualify/running-reports.js';
+import {
+  exceededLimits,
+  impossibleReports,
+  lateExpiries,
+} from '../../../src/qualify/running-reports.js';
 import type { Report, Sightings } from '../../../src/qualify/sightings.js';
 
 /** One report in each of 30 seconds. */
@@ -65,4 +69,29 @@ it.each([
     { facts: factsOfConfig({ name: 'S', max_age: 4e9 }), fromMs: setMs, untilMs: Infinity },
   ];
   expect(lateExpiries(sightings, periods, new Disturbances())).toHaveLength(found);
+});
+
+it.each<[Json[], number, number[], string[]]>([
+  [[{ max_msgs: 5 }], 4, [], ['6 messages, beyond its max_msgs']],
+  [[{ max_bytes: 599 }], 4, [], ['600 bytes, beyond its max_bytes']],
+  [[{ max_msgs: 6, max_bytes: 600 }], 30, [], []],
+  [[{ max_msgs: 5 }], 3, [], []],
+  [[{ max_msgs: 5 }], 4, [1_000], []],
+  [[{ max_msgs: 5, discard: 'new' }], 30, [], []],
+  [[{}, { max_msgs: 5 }], 30, [], []],
+])('%j holds six messages in %i reports, with faults at %j', (configs, count, faultsMs, ends) => {
+  const sightings = reports((at) => {
+    const messages = at < count ? 6 : 5;
+    return { first: 1, last: 6, messages, bytes: 100 * messages };
+  });
+  const periods = configs.map((config, at) => ({
+    facts: factsOfConfig({ name: 'S', ...config }),
+    fromMs: at,
+    untilMs: at + 1 < configs.length ? at + 1 : Infinity,
+  }));
+  const disturbances = new Disturbances();
+  for (const atMs of faultsMs) disturbances.upset('kill', atMs, false);
+  expect(exceededLimits(sightings, periods, disturbances).map(({ text }) => text)).toEqual(
+    ends.map((end) => `n1 has reported up to ${end}`),
+  );
 });

@@ -14,7 +14,7 @@ import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
 import { Room } from '../../../../src/qualify/room.js';
 import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
-import { SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
+import { EMPTIED, SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
 import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -338,6 +338,32 @@ onServers('the readings of a stream', () => {
     expect(summary.streams[0]!.symptoms).toMatchObject([
       { symptom: 'misreported', parts: expect.toBeOneOf([['bytes'], ['bytes', 'reports']]) },
     ]);
+  });
+
+  it('meet a backlog in a queue, unless that would block its consumer', async () => {
+    const real: ClusterMonitor['copiesOf'] = Reflect.get(ClusterMonitor.prototype, 'copiesOf');
+    vi.spyOn(ClusterMonitor.prototype, 'copiesOf').mockImplementation(function (
+      this: ClusterMonitor,
+      name,
+    ) {
+      const copies = new Map(real.call(this, name));
+      for (const [server, copy] of name === 'HOLLOW' ? copies : [])
+        if (!copy.leads)
+          copies.set(server, { ...copy, first: copy.last + 1, messages: 0, bytes: 0 });
+      return copies;
+    });
+    const streams = Object.entries({ HOLLOW: 100, SOUND: 2, SERIAL: 1 }).map(([name, pending]) => ({
+      config: { name, retention: 'interest', num_replicas: 3 },
+      consumers: [{ config: { durable_name: 'worker', max_ack_pending: pending } }],
+    }));
+    const { summary } = await runHarmed({ streams });
+    expect(summary.streams.map(({ symptoms }) => symptoms)).toMatchObject([
+      [{ symptom: 'lost', parts: ['backlog'] }],
+      [],
+      [],
+    ]);
+    expect(summary.notTestedByStream['SOUND']).not.toContain(EMPTIED);
+    expect(summary.notTestedByStream['SERIAL']).toContain(EMPTIED);
   });
 
   it('of a stream with sources and limits also come before the series of its source', async () => {
