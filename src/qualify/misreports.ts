@@ -137,18 +137,6 @@ export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boo
   return [...own, ...told.filter((each) => !isRepeated(each))];
 }
 
-/** What the report of a follower lacks, which cannot be read. @param backlog  the sequences that have to stay */
-export function missingBacklog(
-  { server, before }: Pick<ReportedCopy, 'server' | 'before'>,
-  backlog: readonly number[],
-): Obstacle[] {
-  const due = backlog.filter((seq) => seq <= before.last);
-  const amount =
-    due.length - Math.min(before.messages, due.filter((seq) => seq >= before.first).length);
-  const text = `${server} lacks ${counted(amount, 'message')} that a consumer has yet to finish`;
-  return amount === 0 ? [] : [{ symptom: 'lost', amount, parts: ['backlog'], text }];
-}
-
 /** What a message takes in a store. */
 export interface Weights {
   readonly least: (message: Published) => number;

@@ -6,6 +6,7 @@ import type { StreamState } from '../core/stream/types.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
 import { placementOf } from '../nats/jetstream/descriptions.js';
 import { seenOf } from '../nats/servers/monitor.js';
+import type { Backlog } from './backlog.js';
 import { checkCopies, type Checked, type Expectation } from './check.js';
 import { hasSources, isQueue } from './config.js';
 import type { Disturbances } from './disturbances.js';
@@ -19,7 +20,6 @@ import { markerEndsMs, unevenMarkers } from './markers.js';
 import {
   miscount,
   misnumbered,
-  missingBacklog,
   misweighed,
   startedTooLow,
   type ReportedCopy,
@@ -63,8 +63,7 @@ export interface Reading {
 interface ReadOptions {
   /** True: a copy need not have more than it reports. */
   readonly mayLag?: boolean;
-  /** The followers of a queue have to keep the open messages that were sent since then. */
-  readonly backlogMs?: number;
+  readonly backlog?: Backlog | null;
 }
 
 export class StreamCopies {
@@ -93,7 +92,7 @@ export class StreamCopies {
 
   async read(
     origin: Check | null,
-    { mayLag = false, backlogMs = Infinity }: ReadOptions = {},
+    { mayLag = false, backlog }: ReadOptions = {},
   ): Promise<Reading> {
     const readMs = Date.now();
     const { copies, failures } = await this.#copies(mayLag);
@@ -118,13 +117,10 @@ export class StreamCopies {
     const periods = this.#stream.periods(Date.now());
     const { last } = this.#options.monitor.furthest(this.#stream.name);
     const weights = weightsIn(this.#stream);
-    const backlog = ledger.messages.flatMap(({ seq, sentMs }) =>
-      seq !== null && sentMs >= backlogMs && checked.removedMs(seq) === Infinity ? seq : [],
-    );
     const miscounts = [
       ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, mayHoldMarkers)),
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
-      ...this.#unread().flatMap((copy) => missingBacklog(copy, backlog)),
+      ...this.#unread().flatMap((copy) => backlog?.missingOn(copy, checked.removedMs) ?? []),
       ...unevenMarkers(this.#stream, copies),
       ...(mayLag ? [] : this.#stream.places.beyond(last, this.#recovery.beganMs)),
       ...lookups.obstacles(checked.removedMs, isLeaders),

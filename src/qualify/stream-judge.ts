@@ -3,6 +3,7 @@ import { pushAll } from '../base/collections.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
+import { Backlog } from './backlog.js';
 import type { Checked } from './check.js';
 import { DATA_SYMPTOMS } from './differences.js';
 import { FULL_REFUSAL, hasSources, isQueue, limitOf } from './config.js';
@@ -72,8 +73,9 @@ export class StreamJudge {
   #isOpen = true;
   /** It has taken the sample of the first reading, and no series yet. */
   #owesSeries = false;
-  /** Since when the workers of a queue withhold acknowledgements. */
-  #backlogMs = Infinity;
+  #backlog: Backlog | null = null;
+  /** What its replicas kept beside that backlog. */
+  #besideBacklog: readonly Obstacle[] = [];
 
   constructor(stream: TestedStream, options: JudgeOptions, earlier: readonly Reason[] = []) {
     this.stream = stream;
@@ -137,8 +139,7 @@ export class StreamJudge {
   async publish(nth: number): Promise<void> {
     this.#isOpen &&= this.#passed(await this.#recovery.open());
     if (!this.#isOpen) return;
-    const takesLoad = !this.#earlier.some((each) => each.symptom && each.parts?.includes('load'));
-    if (takesLoad) {
+    if (this.#takesLoad) {
       const isTaken = this.#passed(
         await (nth === SERIES_READING ? this.#series() : this.#recovery.sample()),
       );
@@ -147,19 +148,30 @@ export class StreamJudge {
     if (nth === 1) await this.#step();
     const stalled = this.#stalls.flatMap(({ parts = [] }) => parts);
     if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
-    if (nth >= SERIES_READING) this.#beginBacklog();
+    if (nth >= SERIES_READING) await this.#beginBacklog();
     this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
-  /**
-   * An empty queue refutes no count and no read. A replica of an interest stream stores nothing
-   * while it lacks the consumers, so this follows a reading that they have passed.
-   */
-  #beginBacklog(): void {
-    const { config, consumers } = this.stream;
-    if (!isQueue(config) || this.#earlier.some(concernsConsumer)) return;
-    this.#backlogMs = Date.now();
-    for (const consumer of consumers) consumer.withhold();
+  /** A replica of an interest stream stores nothing while it lacks the consumers, so they have to have passed a reading. */
+  async #beginBacklog(): Promise<void> {
+    if (!isQueue(this.stream.config) || this.#earlier.some(concernsConsumer)) return;
+    this.#backlog = new Backlog(this.stream);
+    if (this.#takesLoad) this.#passed(await this.#recovery.sample());
+    this.#backlog.endSample();
+  }
+
+  /** Once a queue is empty, its replicas agree whatever they kept before. */
+  async #endBacklog(backlog: Backlog, reading: Reading): Promise<void> {
+    const seen = seenIn(reading.copies, reading.checked, this.stream);
+    if (seen !== null && findingsOf(reading).length === 0)
+      this.#besideBacklog = await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy);
+    backlog.release();
+  }
+
+  get #takesLoad(): boolean {
+    return ![...this.#earlier, ...this.#obstacles].some(
+      (each) => each.symptom && each.parts?.includes('load'),
+    );
   }
 
   /** It goes through all servers in turn, unless one of them fails by itself. */
@@ -172,10 +184,9 @@ export class StreamJudge {
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
   async examine(origin: Check | null): Promise<Reading> {
     if (this.#isOpen) this.#passed(await this.#catchUp());
-    const reading = await this.#confirmed(() =>
-      this.#copies.read(origin, { backlogMs: this.#backlogMs }),
-    );
-    for (const consumer of this.stream.consumers) consumer.release();
+    const backlog = this.#backlog;
+    const reading = await this.#confirmed(() => this.#copies.read(origin, { backlog }));
+    if (backlog !== null) await this.#endBacklog(backlog, reading);
     return reading;
   }
 
@@ -289,7 +300,8 @@ export class StreamJudge {
   }
 
   async #cleanUp(seen: Seen): Promise<void> {
-    pushAll(this.#obstacles, await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
+    const kept = await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy);
+    pushAll(this.#obstacles, kept.length > 0 ? kept : this.#besideBacklog);
   }
 
   unjudged(origin: string): Judgement {

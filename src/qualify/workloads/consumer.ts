@@ -4,7 +4,7 @@
  * the worker has acknowledged it, and then has no work left.
  */
 import { randomUUID } from 'node:crypto';
-import { maxOf, sumOf } from '../../base/collections.js';
+import { maxOf, minOf, sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
@@ -35,8 +35,6 @@ export const FINAL_AFTER_MS = 3_000;
 const CARELESS_ONE_IN = { first: 20, again: 4 };
 /** An election loses confirmations in a row. After the faults, this many lapses are no chance. */
 const LAPSES_MAX = 10;
-/** Below the lowest `max_ack_pending` that an update sets. */
-const WITHHELD_MAX = 3;
 
 export interface ConsumerResult {
   readonly name: string;
@@ -71,9 +69,7 @@ export class TestedConsumer implements Client, Changeable {
   #dueMistakes = [...MISTAKES];
   /** By when the messages that its worker has ignored are due again. */
   #ignoredUntilMs = 0;
-  /** The messages that its worker ignores until `release`. */
-  readonly #withheld = new Set<Published>();
-  #withholdsFromMs = Infinity;
+  #withheld: () => readonly Published[] = () => [];
   /** The changes that its replicas may have, the confirmed ones first. */
   #changes: readonly Json[] = [{}];
   /** An update without an answer may still happen, so only the same one follows it. */
@@ -198,29 +194,19 @@ export class TestedConsumer implements Client, Changeable {
     void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
   }
 
-  /** Its worker leaves a few of the messages that are published from now on unacknowledged. */
-  withhold(): void {
-    this.#withholdsFromMs = Date.now();
-  }
-
-  release(): void {
-    this.#withholdsFromMs = Infinity;
-    this.#withheld.clear();
-  }
-
-  /** The consumer keeps room for other deliveries, whose wait would look like a stall. */
-  #withholds(message: Published): boolean {
-    const most = Math.min(WITHHELD_MAX, limitOf(this.answer, 'max_ack_pending') - 1);
-    if (message.sentMs >= this.#withholdsFromMs && this.#withheld.size < most)
-      this.#withheld.add(message);
-    return this.#withheld.has(message);
+  /** From now on its worker ignores these messages, as far as that holds up no others. */
+  withhold(messages: () => readonly Published[]): void {
+    const limits = this.#changes.map((each) =>
+      limitOf({ ...this.answer, ...each }, 'max_ack_pending'),
+    );
+    this.#withheld = () => messages().slice(0, minOf(limits) - 1);
   }
 
   /** Why its worker wants this delivery again. Undefined: it acknowledges it. */
   #mistakeWith(message: Published, isFirst: boolean): Cause | undefined {
     const { prng, disturbances } = this.#context;
     const mayReturn = this.#isOpen(message) && this.#left(message) > 0;
-    if (mayReturn && this.#withholds(message)) return 'the ack wait';
+    if (mayReturn && this.#withheld().includes(message)) return 'the ack wait';
     if (!disturbances.areOn)
       return disturbances.overMs > 0 && isFirst && mayReturn
         ? this.#dueMistakes.shift()

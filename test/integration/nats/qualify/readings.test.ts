@@ -347,18 +347,29 @@ onServers('the readings of a stream', () => {
       name,
     ) {
       const copies = new Map(real.call(this, name));
+      for (const [server, copy] of name === 'HOARD' ? copies : [])
+        if (!copy.leads && copy.messages > 0 && copy.last > 300)
+          copies.set(server, {
+            ...copy,
+            first: 1,
+            messages: 2 * copy.messages,
+            bytes: 2 * copy.bytes,
+          });
       for (const [server, copy] of name === 'HOLLOW' ? copies : [])
         if (!copy.leads)
           copies.set(server, { ...copy, first: copy.last + 1, messages: 0, bytes: 0 });
       return copies;
     });
-    const streams = Object.entries({ HOLLOW: 100, SOUND: 2, SERIAL: 1 }).map(([name, pending]) => ({
-      config: { name, retention: 'interest', num_replicas: 3 },
-      consumers: [{ config: { durable_name: 'worker', max_ack_pending: pending } }],
-    }));
-    const { summary } = await runHarmed({ streams });
+    const streams = Object.entries({ HOLLOW: 100, HOARD: 100, SOUND: 2, SERIAL: 1 }).map(
+      ([name, pending]) => ({
+        config: { name, retention: 'interest', num_replicas: 3 },
+        consumers: [{ config: { durable_name: 'worker', max_ack_pending: pending } }],
+      }),
+    );
+    const { summary } = await runHarmed({ streams, expect: { stallAtMost: '10s' } });
     expect(summary.streams.map(({ symptoms }) => symptoms)).toMatchObject([
       [{ symptom: 'lost', parts: ['backlog'] }],
+      [{ symptom: 'lingering', parts: ['replicas'] }],
       [],
       [],
     ]);
