@@ -346,18 +346,16 @@ onServers('the readings of a stream', () => {
       this: ClusterMonitor,
       name,
     ) {
-      const copies = new Map(real.call(this, name));
-      for (const [server, copy] of name === 'HOARD' ? copies : [])
-        if (!copy.leads && copy.messages > 0 && copy.last > 300)
+      const copies = real.call(this, name);
+      const factor = { HOLLOW: 0, HOARD: 2 }[name] ?? 1;
+      for (const [server, copy] of copies)
+        if (server !== this.leaderOf(name) && copy.last > 300 && factor !== 1)
           copies.set(server, {
             ...copy,
             first: 1,
-            messages: 2 * copy.messages,
-            bytes: 2 * copy.bytes,
+            messages: factor * copy.messages,
+            bytes: factor * copy.bytes,
           });
-      for (const [server, copy] of name === 'HOLLOW' ? copies : [])
-        if (!copy.leads)
-          copies.set(server, { ...copy, first: copy.last + 1, messages: 0, bytes: 0 });
       return copies;
     });
     const streams = Object.entries({ HOLLOW: 100, HOARD: 100, SOUND: 2, SERIAL: 1 }).map(
