@@ -166,7 +166,7 @@ onServers('the readings of a stream', () => {
   it('name the content that could not be read before a limit was lifted', async () => {
     const early = vi.spyOn(StreamCopies.prototype, 'readEarly');
     early.mockImplementation(async function (this: StreamCopies) {
-      return { ...(await this.read(null, true)), failures: ['n1 could not be read'] };
+      return { ...(await this.read(null, { mayLag: true })), failures: ['n1 could not be read'] };
     });
     const streams = [{ config: { name: 'LIFTED', max_msg_size: 1_024 } }];
     const { summary } = await runHarmed({ servers: 1, streams });
