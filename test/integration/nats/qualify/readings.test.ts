@@ -16,6 +16,7 @@ import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import { EMPTIED, SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
 import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
+import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, type Harm } from './harmed.js';
@@ -23,6 +24,7 @@ import { runHarmed, type Harm } from './harmed.js';
 afterEach(() => vi.restoreAllMocks());
 
 const SHOWN = { color: false, details: false, quiet: false, logs: '', report: null, replay: '' };
+const DRAINED_WITHIN_MS = 120_000;
 
 const FAILED_STEP = {
   symptom: 'unavailable',
@@ -357,6 +359,30 @@ onServers('the readings of a stream', () => {
             bytes: factor * copy.bytes,
           });
       return copies;
+    });
+    // As on a busy machine, the serial worker is still at the series when the reading is due.
+    const take: TestedConsumer['take'] = Reflect.get(TestedConsumer.prototype, 'take');
+    vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      if (this.sent['max_ack_pending'] === 1) setTimeout(() => take.call(this, delivery), 15);
+      else take.call(this, delivery);
+    });
+    // A worker that lags leaves a backlog of its own.
+    const examine: StreamJudge['examine'] = Reflect.get(StreamJudge.prototype, 'examine');
+    vi.spyOn(StreamJudge.prototype, 'examine').mockImplementation(async function (
+      this: StreamJudge,
+      origin,
+    ) {
+      const { name, ledger, consumers } = this.stream;
+      const open = () =>
+        ledger.messages.filter(
+          (each) => each.seq !== null && consumers[0]!.ackedMs(each) === Infinity,
+        );
+      if (name === 'SERIAL')
+        await vi.waitFor(() => expect(open()).toHaveLength(0), DRAINED_WITHIN_MS);
+      return await examine.call(this, origin);
     });
     const streams = Object.entries({ HOLLOW: 100, HOARD: 100, SOUND: 2, SERIAL: 1 }).map(
       ([name, pending]) => ({
