@@ -300,8 +300,7 @@ export class StreamJudge {
   }
 
   async #cleanUp(seen: Seen): Promise<void> {
-    const kept = await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy);
-    pushAll(this.#obstacles, kept.length > 0 ? kept : this.#besideBacklog);
+    pushAll(this.#obstacles, await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
   }
 
   unjudged(origin: string): Judgement {
@@ -361,15 +360,11 @@ export class StreamJudge {
   }
 
   #reasonsOf({ checked, failures }: Reading): Reason[] {
-    const { monitor } = this.#options;
-    const reasons = [
-      ...checked.differences.map(symptomOf),
-      ...this.#obstacles.map((obstacle) =>
-        monitor.answersEverywhere
-          ? symptomOf(obstacle)
-          : undecided(`${obstacle.text}, and a server does not answer at all`),
-      ),
-    ];
+    const differences = checked.differences.map(symptomOf);
+    const [before, after] = [this.#besideBacklog, this.#obstacles];
+    const reasons = this.#options.monitor.answersEverywhere
+      ? mergedReasons(before.map(symptomOf), [...differences, ...after.map(symptomOf)])
+      : [...differences, ...[...before, ...after].map(withoutServer)];
     const found = [...reasons, ...this.#earlier];
     const doubts = this.#doubts.beside(found, { checked, failures }, this.#isOpen);
     return [...reasons, ...doubts.map(undecided)];
@@ -410,6 +405,10 @@ export class StreamJudge {
 
 function findingsOf({ checked, flaws }: Reading): Reason[] {
   return [...checked.differences, ...flaws].map(symptomOf);
+}
+
+function withoutServer({ text }: Obstacle): Reason {
+  return undecided(`${text}, and a server does not answer at all`);
 }
 
 function concernsContent(reason: Reason): boolean {

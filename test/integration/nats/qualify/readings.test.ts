@@ -401,6 +401,19 @@ onServers('the readings of a stream', () => {
     expect(summary.notTestedByStream['SERIAL']).toContain(EMPTIED);
   });
 
+  it('keep the larger of what a queue holds beside its backlog and after it', async () => {
+    const kept = (amount: number) => [
+      { symptom: 'lingering', amount, parts: ['replicas'], text: `${amount} stay` } as const,
+    ];
+    vi.spyOn(Replicas.prototype, 'cleanUp')
+      .mockResolvedValueOnce([])
+      .mockResolvedValueOnce(kept(7))
+      .mockResolvedValue(kept(2));
+    const streams = [{ config: { name: 'JOBS', retention: 'workqueue' } }];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary.streams[0]!.symptoms).toMatchObject(kept(7));
+  });
+
   it('of a stream with sources and limits also come before the series of its source', async () => {
     const examine = vi.spyOn(StreamJudge.prototype, 'examine');
     const streams = [{ name: 'S' }, { name: 'ALL', sources: [{ name: 'S' }], max_msgs: 300 }];
