@@ -2,6 +2,7 @@
  * The ways that the messages of one kind take through their handler. A delivery that ends in a term
  * has met other code than one that ends in an ack, and a redelivery may meet other code than the first.
  */
+import { plain } from '../../../base/one-line.js';
 import { attemptKey, messageKey, sourceKey } from '../proxy/in-hand.js';
 import { INPUTS, inputsIn, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
 import type { Goal } from './goal.js';
@@ -152,7 +153,9 @@ function endingOf({
   isTerminatedDownstream,
 }: Step): string {
   if (hasRareStatus === true)
-    return status === undefined ? ' before an error without a code' : ` before status ${status}`;
+    return status === undefined
+      ? ' before an error without a code'
+      : ` before status ${plain(String(status))}`;
   if (rejection !== undefined) return ' before a rejection';
   return ENDINGS[kind] ?? (isTerminatedDownstream === true ? ' before a term downstream' : '');
 }

@@ -23,3 +23,15 @@ it('the ack of a message that another service has received has its subject', () 
   connect(traffic, 'worker').there.write(`PUB ${ack} 0\r\n\r\n`);
   expect(traffic.steps.at(-1)).toMatchObject({ kind: 'ack', subject: 'jobs' });
 });
+
+it.each(['409', 'payment:declined', 'errors/sold out'])(
+  'a reply has the whole code %s',
+  (status) => {
+    const traffic = new Traffic();
+    const { there, back } = connect(traffic, 'shop');
+    const headers = `NATS/1.0\r\nNats-Service-Error-Code: ${status}\r\nOther: 1\r\n\r\n`;
+    back.write('MSG do 1 _INBOX.me 0\r\n\r\n');
+    there.write(`HPUB _INBOX.me ${headers.length} ${headers.length}\r\n${headers}\r\n`);
+    expect(traffic.steps.at(-1)).toMatchObject({ kind: 'reply', status });
+  },
+);
