@@ -206,7 +206,7 @@ function usesIn(baseline: Baseline): Use[] {
       const kinds = sites.map(handlerAt);
       const setUps = setUpsIn([...kinds, ...paths], sample, baseline);
       const ofKinds = [
-        ...beforeEach(setUps, service, baseline),
+        ...setUpPoints(setUps, exchanges, service, baseline),
         ...kindPoints(kinds, loaded.underLoad[0]?.shape, service, baseline),
       ].map((point) => ({ points: [{ ...where, ...point }] }));
       const opens = (input: TimedStep): boolean =>
@@ -276,19 +276,27 @@ function setUpsIn(
   return [...new Set(numbers)];
 }
 
-/** At `ready`, a service that the test starts later would have to start during the outage. */
-function beforeEach(
+/**
+ * Before each of these messages. Behind a relay or a timer, a connection opens later than the message that
+ * causes it, so one outage begins before any message and lets them all in.
+ */
+function setUpPoints(
   numbers: readonly number[],
+  exchanges: readonly Exchange[],
   service: KnownService,
   baseline: Baseline,
 ): Point[] {
-  // The requests of the test's own client are not counted.
-  const hasOwnClient =
-    baseline.sentByTest === 0 && service.steps.some(({ kind }) => kind === 'request');
-  return numbers
-    .filter((number) => number < baseline.sentByTest || hasOwnClient)
-    .map((number) => idleBefore(number, service, baseline))
-    .filter(({ at }) => at !== 'ready' || service === baseline.services.at(-1));
+  const { sentByTest, services } = baseline;
+  // The messages of the test's own client are not counted.
+  const hasOwnClient = sentByTest === 0 && inputsIn(service.steps).length > 0;
+  const points = numbers
+    .filter((number) => number < sentByTest || hasOwnClient)
+    .map((number) => idleBefore(number, service, baseline));
+  const opensLater = !numbers.includes(1) && exchanges.some(({ previous }) => previous === null);
+  if (opensLater && (sentByTest > 1 || hasOwnClient))
+    points.push({ at: 'ready', nth: service.instances, hold: Math.max(2, sentByTest) });
+  // At `ready`, a service that the test starts later would have to start during the outage.
+  return points.filter(({ at }) => at !== 'ready' || service === services.at(-1));
 }
 
 /**

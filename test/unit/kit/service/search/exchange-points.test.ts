@@ -410,3 +410,20 @@ it.each([2, 5, 8])('message %i is the first that needs the dependency', (number)
   const isNamed = exchangesLeftOut(baseline).join().includes('before the last message');
   expect([isMet, isNamed]).toEqual([number < 8, number === 8]);
 });
+
+it.each([
+  ['a relay, between two handlers', 195, 8, 8],
+  ['a relay, during a later handler', 410, 8, 8],
+  ['a handler, for a client of the test', 1, 0, 2],
+])('an outage comes before the first connection of %s', (_, lagMs, sentByTest, hold) => {
+  const exchanges = onConnection(MESSAGES.map(({ beganMs }) => [beganMs + lagMs, 20, 0]));
+  const sends = Array<string>(sentByTest).fill('in.a');
+  const baseline = { ...baselineOf(exchanges), sends, sentByTest, sentSingly: sentByTest };
+  const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  expect(goals.flatMap(({ points }) => points)).toContainEqual({
+    service: 'shop',
+    dependency: 'db',
+    at: 'ready',
+    hold,
+  });
+});
