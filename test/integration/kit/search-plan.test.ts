@@ -533,7 +533,10 @@ it('a partition also meets an idle service, if its consumer expires soon', () =>
       ),
       'partition',
     ).map(({ at }) => at);
-  expect([triggers(5_000), triggers(300_000)]).toEqual([[undefined, 'idle'], [undefined]]);
+  expect([triggers(5_000), triggers(300_000)]).toEqual([
+    [undefined, 'test', 'idle'],
+    [undefined, 'test'],
+  ]);
 });
 
 it('kills also meet the first and the last ack, unless a recovery has to follow', () => {
@@ -1202,7 +1205,7 @@ describe('the result', () => {
     const baseline = baselineOf(slow, { steps });
     expect(
       pointsOf(baseline, 'partition').map(({ consumer, stream, at }) => consumer ?? stream ?? at),
-    ).toEqual(['books', 'MAIL', 'refunds', 'ready', 'test']);
+    ).toEqual(['books', 'MAIL', 'refunds', 'ready', 'test', 'test']);
     expect(resultOf(baseline, optionsOf('partition'), () => proved('')).last).toContain(
       'a partition during the work on audit: IN',
     );
@@ -1784,11 +1787,19 @@ describe('a partition', () => {
 });
 
 it.each([
-  [[], []],
-  [[1], [{ at: 'ready' }]],
+  [[], [{ at: 'test', hold: 2 }]],
+  [[1], [{ at: 'ready' }, { at: 'test', hold: 2 }]],
+  [
+    [0, 2, 3],
+    [{ at: 'ready' }, { at: 'test', hold: 3 }],
+  ],
+  [
+    [0, 1],
+    [{ at: 'ready' }, { at: 'test', hold: 2 }, { at: 'test', hold: 4 }],
+  ],
   [
     [0, 2],
-    [{ at: 'ready' }, { at: 'test', hold: 2 }],
+    [{ at: 'ready' }, { at: 'test', hold: 3 }],
   ],
   [[4, 6], [{ at: 'test', nth: 6, hold: 6, quiet: '300ms' }]],
 ])('with terms at %j, a partition comes before and within that path', (terms: number[], added) => {

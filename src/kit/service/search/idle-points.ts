@@ -1,6 +1,6 @@
 /** The points at which a service has finished all that it has received. */
 import { maxOf, minOf } from '../../../base/collections.js';
-import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
+import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
@@ -9,6 +9,12 @@ import { allPathsOf, mayShowNoHarm } from './paths.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn, sitesIn, sourcesIn } from './sites.js';
 import { clientsIn, workPoint } from './work-points.js';
+
+/** Each costs a long outage. */
+const WITHIN_PATHS_MAX = 2;
+
+/** From one of the test's messages to another, by their numbers. */
+type Span = readonly [first: number, last: number];
 
 /** @param early  after the service's first few messages */
 type Choice = (
@@ -55,44 +61,47 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
 };
 
 /**
- * A path may keep a handle from its first message, which a new connection makes stale. A partition is
- * long, so one point comes between two messages of as many kinds and paths as possible.
+ * A path may keep a handle from its first message, which a new connection makes stale. The partition
+ * during the work can come before that handle is made, so these points come between two messages.
  */
-export const withinPaths: Choice = (early, service, baseline) => {
+export const withinPaths: Choice = (_early, service, baseline) => {
   if (service.isUnconnected) return [];
   const numberOf = numbersOf(baseline.services, baseline.sends);
-  const spanOf = ({ steps }: { readonly steps: readonly Step[] }): [number, number] => {
+  const spanOf = ({ steps }: { readonly steps: readonly Step[] }): Span => {
     const numbers = steps.flatMap((step) => numberOf(step) ?? []);
     return [minOf(numbers), maxOf(numbers)];
   };
   const inputs = inputsIn(service.steps);
-  // The partition during the work comes early, and lets one more message through.
-  const isMet = (steps: readonly TimedStep[]): boolean =>
-    inputs.indexOf(steps[0]!) < early.nth && inputs.indexOf(steps.at(-1)!) > early.nth;
   const groups = [
     ...sitesIn(inputs, baseline.streams),
     ...allPathsOf(service, baseline).filter(({ steps }) => steps[0]!.among === undefined),
   ];
-  const spans = groups
-    .filter(({ steps }) => steps.length < inputs.length && !isMet(steps))
-    .map(spanOf);
   // Each source has to give work again.
   const end = minOf(sourcesIn(inputs, baseline.streams).map((source) => spanOf(source)[1]));
-  const within = (number: number): number =>
-    spans.filter(([first, last]) => first <= number && number < Math.min(last, end)).length;
-  return spans
-    .flatMap(([first]) => (within(first) > 0 && first >= (service.sentBefore ?? 0) ? first : []))
-    .sort((one, other) => within(other) - within(one))
-    .slice(0, 1)
-    .map((number) => ({
-      service: service.name,
-      // One at `idle` would last only until its consumers expire.
-      at: 'test',
-      nth: number + 1 - (service.sentBefore ?? 0),
-      hold: number + 1,
-      quiet: `${baseline.quietMs}ms`,
-    }));
+  const spans = groups
+    .map(spanOf)
+    .map(([first, last]): Span => [Math.max(first, service.sentBefore ?? 0), Math.min(last, end)]);
+  return cutsThrough(spans, WITHIN_PATHS_MAX).map((number) => ({
+    service: service.name,
+    // One at `idle` would last only until its consumers expire.
+    at: 'test',
+    nth: number + 1 - (service.sentBefore ?? 0),
+    hold: number + 1,
+    quiet: `${baseline.quietMs}ms`,
+  }));
 };
+
+/** The numbers of the messages after which a cut divides the most spans that are still whole. */
+function cutsThrough(spans: readonly Span[], countMax: number): number[] {
+  const wholeAfter = (cut: number): Span[] =>
+    spans.filter(([first, last]) => cut < first || cut >= last);
+  const [best] = spans
+    .flatMap(([first, last]) => (first < last ? first : []))
+    .sort((one, other) => wholeAfter(one).length - wholeAfter(other).length);
+  return best === undefined || countMax === 0
+    ? []
+    : [best, ...cutsThrough(wholeAfter(best), countMax - 1)];
+}
 
 /** A message that another service has passed on has no number, so its place has to do. One more has to follow. */
 function lastPassedOn(some: readonly Step[], { steps }: KnownService, baseline: Baseline): number {
