@@ -29,16 +29,23 @@ export class Backlog {
     this.#queue = queue;
     this.#from = ledger.messages.length;
     for (const [nth, consumer] of consumers.entries()) {
-      const own = (from: number, to: number, passed: number): Published[] =>
-        ledger.messages
-          .slice(from, to)
-          .filter((each) => consumer.selects(each))
-          .slice(passed, passed + WITHHELD);
-      consumer.withhold(() => [
-        ...own(this.#from, this.#to, nth % WITHHELD),
-        ...own(this.#to, Infinity, 0),
-      ]);
+      const later = (): Published[] =>
+        ledger.messages.slice(this.#to).filter((each) => consumer.selects(each));
+      consumer.withhold(() => [...this.#shares()[nth]!, ...later().slice(0, WITHHELD)]);
     }
+  }
+
+  /** Deals the sample out. Only a message that no other worker keeps shows a replica that ignores a consumer. */
+  #shares(): Published[][] {
+    const { ledger, consumers } = this.#queue;
+    const shares = consumers.map((): Published[] => []);
+    for (const message of ledger.messages.slice(this.#from, this.#to)) {
+      const open = shares.filter(
+        ({ length }, nth) => length < WITHHELD && consumers[nth]!.selects(message),
+      );
+      open.sort((one, other) => one.length - other.length)[0]?.push(message);
+    }
+    return shares;
   }
 
   /** A limit may push the sample out, so they also keep some of the messages that follow. */

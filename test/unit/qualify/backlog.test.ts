@@ -29,9 +29,9 @@ it('workers withhold different messages of their own, until the release', () => 
     (seq) => seq % 2 === 0,
   );
   expect(withheld()).toEqual([
-    [11, 12, 13, 21, 22, 23],
-    [12, 13, 14, 21, 22, 23],
-    [16, 18, 20, 22, 24],
+    [11, 13, 17, 21, 22, 23],
+    [12, 15, 18, 21, 22, 23],
+    [14, 16, 20, 22, 24],
   ]);
   backlog.release();
   expect(withheld()).toEqual([[], [], []]);
