@@ -2,7 +2,7 @@
  * Whether a stream with `discard: new` has refused too soon or too late during the run. Acknowledgements
  * and `max_age` remove the evidence before a reading, so the reports of its replicas decide.
  */
-import { getOrInsert, maxOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
 import { FULL_REFUSAL, limitOf, mayRefuse } from './config.js';
 import type { Disturbances } from './disturbances.js';
@@ -75,19 +75,21 @@ function takenWithoutRoom(history: History): Obstacle[] {
       config['allow_rollup_hdrs'] === true || limitOf(config, 'max_msgs_per_subject') < Infinity,
   );
   return LIMITED_FIELDS.flatMap(([key, field]): Obstacle[] => {
-    const isOver = ({ atMs }: Sighting): boolean => {
+    const excessAt = ({ atMs }: Sighting): number => {
       const limits = configsIn(history.periods, mayReplace ? 0 : atMs, atMs).map((config) =>
         config['discard'] === 'new' ? limitOf(config, key) : Infinity,
       );
-      const exceeds = (report: Sighting): boolean => (report[field] ?? 0) > maxOf(limits);
-      return limits.length > 0 && isCalm(atMs, atMs, history) && reportsAt(atMs).every(exceeds);
+      if (limits.length === 0 || !isCalm(atMs, atMs, history)) return 0;
+      return minOf(reportsAt(atMs).map((report) => report[field] ?? 0)) - maxOf(limits);
     };
-    const over = [...history.sightings.values()].flat().filter(isOver);
+    const over = [...history.sightings.values()].flat().filter((each) => excessAt(each) > 0);
     const ends = over.map(({ atMs }) => maxOf(reportsAt(atMs).map(({ last }) => last)));
     const amount = new Set(ends).size;
     if (amount < CASES_MIN) return [];
     const text = `it has taken at least ${counted(amount, 'message')} beyond its ${key}`;
-    return [{ symptom: 'lingering', amount, parts: [key], isFinal: true, text }];
+    const part = `${key} during the run`;
+    const amounts = { [part]: maxOf(over.map(excessAt)) };
+    return [{ symptom: 'lingering', amount, parts: [key, part], amounts, isFinal: true, text }];
   });
 }
 

@@ -10,15 +10,28 @@ import type { Obstacle } from './symptoms.js';
 /** Fewer reports in a row, or in a shorter time, may come from a store that is being rebuilt. */
 const LASTING = { reports: 3, ms: 3_000 };
 
+/** By how much a report is impossible, in each way. */
+const IMPOSSIBLE: Readonly<Record<string, (report: Report) => number>> = {
+  'messages without a sequence': ({ first, last, messages }) => messages - (last - first + 1),
+  'messages without bytes': ({ messages, bytes }) => (bytes === 0 ? messages : 0),
+  'bytes without messages': ({ messages, bytes = 0 }) => (messages === 0 ? bytes : 0),
+};
+
 /** The replicas whose reports no store could give. @param damaged  the servers whose files were truncated */
 export function impossibleReports(sightings: Sightings, damaged?: ReadonlySet<string>): Obstacle[] {
   return [...sightings].flatMap(([server, own]): Obstacle[] => {
-    const report = damaged?.has(server) ? undefined : lasting(unfolded(own), isImpossible)[0];
-    if (report === undefined) return [];
-    const { first, last, messages, bytes } = report;
+    const wrong = damaged?.has(server) ? [] : lasting(unfolded(own), isImpossible);
+    if (wrong.length === 0) return [];
+    const { first, last, messages, bytes } = wrong[0]!;
+    const amounts = Object.fromEntries(
+      Object.entries(IMPOSSIBLE)
+        .map(([part, excessOf]) => [part, maxOf(wrong.map(excessOf))] as const)
+        .filter(([, amount]) => amount > 0),
+    );
+    const extent = { amount: 1, parts: Object.keys(amounts), amounts };
     const size = bytes === undefined ? '' : ` of ${counted(bytes, 'byte')}`;
     const text = `${server} has reported ${counted(messages, 'message')}${size} from sequence ${grouped(first)} to ${grouped(last)}`;
-    return [{ symptom: 'misreported', amount: 1, parts: ['reports'], isFinal: true, text }];
+    return [{ symptom: 'misreported', ...extent, isFinal: true, text }];
   });
 }
 
@@ -29,18 +42,22 @@ export function exceededLimits(
   { isStruck }: Pick<Disturbances, 'isStruck'>,
 ): Obstacle[] {
   return LIMITED_FIELDS.flatMap(([key, field]) => {
-    const isOver = (report: Sighting): boolean => {
+    const excessOf = (report: Sighting): number => {
       const limits = configsIn(periods, 0, report.atMs).map((config) =>
         config['discard'] === 'new' ? Infinity : limitOf(config, key),
       );
-      const exceeds = limits.length > 0 && (report[field] ?? 0) > maxOf(limits);
-      return exceeds && !isStruck(report.atMs, report.atMs);
+      return limits.length === 0 ? 0 : (report[field] ?? 0) - maxOf(limits);
     };
+    const isOver = (report: Sighting): boolean =>
+      excessOf(report) > 0 && !isStruck(report.atMs, report.atMs);
     return [...sightings].flatMap(([server, own]): Obstacle[] => {
-      const most = maxOf(lasting(unfolded(own), isOver).map((each) => each[field]!));
-      if (most <= 0) return [];
+      const over = lasting(unfolded(own), isOver);
+      if (over.length === 0) return [];
+      const most = maxOf(over.map((each) => each[field]!));
+      const part = `${key} during the run`;
+      const extent = { amount: 1, parts: [part], amounts: { [part]: maxOf(over.map(excessOf)) } };
       const text = `${server} has reported up to ${grouped(most)} ${field}, beyond its ${key}`;
-      return [{ symptom: 'lingering', amount: 1, parts: ['reports'], isFinal: true, text }];
+      return [{ symptom: 'lingering', ...extent, isFinal: true, text }];
     });
   });
 }
@@ -73,8 +90,8 @@ export function lateExpiries(
   });
 }
 
-function isImpossible({ first, last, messages, bytes }: Report): boolean {
-  return messages > last - first + 1 || (bytes !== undefined && (bytes === 0) !== (messages === 0));
+function isImpossible(report: Report): boolean {
+  return Object.values(IMPOSSIBLE).some((excessOf) => excessOf(report) > 0);
 }
 
 /** A report that has stayed the same stands for one in each second. */

@@ -95,3 +95,22 @@ it.each<[Json[], number, number[], string[]]>([
     ends.map((end) => `n1 has reported up to ${end}`),
   );
 });
+
+it.each([1, 1_000])('an excess of %i is its amount, so a comparison sees it grow', (excess) => {
+  const sightings = reports(() => ({
+    first: 1,
+    last: 5,
+    messages: 5 + excess,
+    bytes: 500 + 2 * excess,
+  }));
+  const facts = factsOfConfig({ name: 'S', max_msgs: 5, max_bytes: 500 });
+  const found = [
+    ...impossibleReports(sightings),
+    ...exceededLimits(sightings, [{ facts, fromMs: 0, untilMs: Infinity }], new Disturbances()),
+  ];
+  expect(found.map(({ amounts }) => amounts)).toEqual([
+    { 'messages without a sequence': excess },
+    { 'max_msgs during the run': excess },
+    { 'max_bytes during the run': 2 * excess },
+  ]);
+});
