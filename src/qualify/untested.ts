@@ -95,6 +95,7 @@ const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> 
   watchers: ({ name }) => name.startsWith('KV_'),
   'direct publishes': (config) => hasSources(config) && isSet(config['subjects']),
   'reads and writes of objects': ({ name }) => name.startsWith('OBJ_'),
+  'a backlog through a fault': isQueue,
   schedules: (config) => config['allow_msg_schedules'] === true,
   'republished messages': (config) => config['republish'] !== undefined,
 };

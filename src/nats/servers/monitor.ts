@@ -20,7 +20,7 @@ export interface SeenStream {
 }
 
 export interface ConfiguredStream extends SeenStream {
-  /** The configuration that this server applies to its copy. */
+  /** The configuration that this server applies to its copy. In 2.15.2, `retention` and `placement` are those requested. */
   readonly config: Json;
   /** What its messages count toward `max_bytes`. */
   readonly bytes: number;
