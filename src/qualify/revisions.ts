@@ -102,6 +102,11 @@ export class Revisions {
     return configsOf(this.#latest);
   }
 
+  /** Whether an update may have happened since the confirmed one. */
+  get hasOpenUpdate(): boolean {
+    return this.#latest.slice(1).some(({ isRefused }) => isRefused !== true);
+  }
+
   get #latest(): Revision[] {
     return this.#all.filter(({ isReplaced }) => !isReplaced);
   }

@@ -222,7 +222,8 @@ export class StreamJudge {
       this.#obstacles,
       this.#inspected.filter(({ consumer }) => !named.has(consumer)),
     );
-    const { origin, publisher } = this.stream;
+    const { origin, publisher, selfRejection } = this.stream;
+    this.#passed(selfRejection);
     if (origin === null && seen !== null)
       pushAll(this.#obstacles, [
         ...storedRefusals(publisher.refused, seen.seqOf),

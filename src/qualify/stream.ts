@@ -50,7 +50,7 @@ import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 import { mayHaveAged, mayHaveOverflowed } from './reach.js';
 import { Revisions } from './revisions.js';
-import type { Obstacle } from './symptoms.js';
+import { THOUSANDTHS, type Obstacle } from './symptoms.js';
 import { StreamWatch } from './watch.js';
 import { TestedConsumer } from './workloads/consumer.js';
 import { WORKLOADS, type WorkloadName } from './workloads/list.js';
@@ -123,6 +123,8 @@ export class TestedStream {
   readonly untested: string[] = [];
   /** The requests that kept failing between two upgrades. */
   readonly mixedStalls: Obstacle[] = [];
+  /** Set once the servers have rejected an update that changes nothing. */
+  selfRejection: Obstacle | null = null;
   /** The delete markers that were read, by sequence. */
   readonly markers = new Map<number, Marker>();
   readonly #mayForget: PlaceRules['mayForget'];
@@ -439,17 +441,35 @@ export class TestedStream {
   }
 
   async #update(changes: Json): Promise<string | null> {
+    const { hasOpenUpdate } = this.revisions;
     const { config, isRetry } = this.revisions.send(changes);
     let answer: Json;
     try {
       answer = await this.#admin.updateStream(forServer(config));
     } catch (error) {
-      if (REJECTED.includes(apiErrorOf(error))) throw this.#refusal(error);
+      if (REJECTED.includes(apiErrorOf(error))) {
+        if (hasOpenUpdate || !(await this.#rejectsItself())) throw this.#refusal(error);
+        const text = `the servers reject its unchanged configuration (${toErrorData(error).message})`;
+        this.selfRejection = {
+          symptom: 'unavailable',
+          amount: THOUSANDTHS,
+          parts: ['updates'],
+          text,
+        };
+      }
       if (!isRetry && apiErrorOf(error) !== null && !isTransient(error)) this.revisions.refuse();
       return toErrorData(error).message;
     }
     this.#confirm(changes, objectOf(answer['config']));
     return null;
+  }
+
+  /** If the servers also reject the configuration that they have confirmed, no change is to blame. */
+  async #rejectsItself(): Promise<boolean> {
+    const error = await this.#admin
+      .updateStream(forServer(this.config))
+      .then(() => null, apiErrorOf);
+    return REJECTED.includes(error);
   }
 
   /** Errors: usage, if the servers ignored a key. */

@@ -338,7 +338,10 @@ onServers('the readings of a stream', () => {
     const { summary } = await runHarmed({ streams: [{ config }] });
     // If the queue stays empty for 3 s, bytes without messages are a further part.
     expect(summary.streams[0]!.symptoms).toMatchObject([
-      { symptom: 'misreported', parts: expect.toBeOneOf([['bytes'], ['bytes', 'reports']]) },
+      {
+        symptom: 'misreported',
+        parts: expect.toBeOneOf([['bytes'], ['bytes', 'bytes without messages']]),
+      },
     ]);
   });
 
@@ -412,6 +415,35 @@ onServers('the readings of a stream', () => {
     const streams = [{ config: { name: 'JOBS', retention: 'workqueue' } }];
     const { summary } = await runHarmed({ servers: 1, streams });
     expect(summary.streams[0]!.symptoms).toMatchObject(kept(7));
+  });
+
+  it('follow a rejected update, unless its changes are to blame', async () => {
+    const streams = [{ config: { name: 'S' } }];
+    const updated = (update: Json) =>
+      runHarmed({
+        servers: 1,
+        streams,
+        faults: [{ update, at: '1s' }],
+        expect: { stallAtMost: '5s' },
+      });
+    await expect(updated({ storage: 'memory' })).rejects.toMatchObject({ code: 'usage' });
+    let rejections = 2;
+    const real: JetStreamAdmin['updateStream'] = Reflect.get(
+      JetStreamAdmin.prototype,
+      'updateStream',
+    );
+    vi.spyOn(JetStreamAdmin.prototype, 'updateStream').mockImplementation(function (
+      this: JetStreamAdmin,
+      config,
+    ) {
+      return real.call(this, rejections-- > 0 ? { ...config, storage: 'memory' } : config);
+    });
+    const { summary } = await updated({ description: 'new' });
+    expect(summary.streams[0]).toMatchObject({
+      verdict: 'stalled',
+      symptom: 'unavailable',
+      servers: ['n1'],
+    });
   });
 
   it('of a stream with sources and limits also come before the series of its source', async () => {
