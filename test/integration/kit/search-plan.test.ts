@@ -534,7 +534,7 @@ it('a partition also meets an idle service, if its consumer expires soon', () =>
       'partition',
     ).map(({ at }) => at);
   expect([triggers(5_000), triggers(300_000)]).toEqual([
-    [undefined, 'test', 'idle'],
+    [undefined, 'idle', 'test'],
     [undefined, 'test'],
   ]);
 });
@@ -984,7 +984,7 @@ it('a consumer expires where the next message is one for it', () => {
     baselineOf(messages, { steps, expiriesMs: new Map([['IN.books', 5_000]]) }),
     'partition',
   );
-  expect(points.at(-1)).toMatchObject({ at: 'idle', nth: 6, hold: 7 });
+  expect(points.findLast(({ at }) => at !== 'test')).toMatchObject({ at: 'idle', nth: 6, hold: 7 });
 });
 
 describe('a second consumer gets the sixth message and the tenth', () => {
@@ -999,7 +999,10 @@ describe('a second consumer gets the sixth message and the tenth', () => {
   };
 
   it('it expires before one of its own', () => {
-    expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 6 });
+    expect(pointsOf(baseline, 'partition').findLast(({ at }) => at !== 'test')).toMatchObject({
+      at: 'idle',
+      hold: 6,
+    });
   });
 
   it('it steps down while idle after its first one, if another service passes that on', () => {
@@ -1706,7 +1709,10 @@ describe('a partition', () => {
     const baseline = baselineOf(ending('aaataaaaa'), {
       expiriesMs: new Map([['IN.books', 5_000]]),
     });
-    expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', hold: 5 });
+    expect(pointsOf(baseline, 'partition').findLast(({ at }) => at !== 'test')).toMatchObject({
+      at: 'idle',
+      hold: 5,
+    });
   });
 
   /** A publish of shop, and the end of that message in another service. */
@@ -1751,7 +1757,11 @@ describe('a partition', () => {
 
   it('goes back for such a message', () => {
     const baseline = baselineOf(ending('aaattta'), { expiriesMs: new Map([['IN.books', 5_000]]) });
-    expect(pointsOf(baseline, 'partition').at(-1)).toMatchObject({ at: 'idle', nth: 1, hold: 2 });
+    expect(pointsOf(baseline, 'partition').findLast(({ at }) => at !== 'test')).toMatchObject({
+      at: 'idle',
+      nth: 1,
+      hold: 2,
+    });
   });
 
   it('waits until its message has its turn after one of another path', () => {

@@ -330,7 +330,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   partition: row({
     frame: null,
     hits: 'network',
-    points: idle.alsoWhenIdle(work.duringEachSource, idle.withinPaths, idle.forAnExpiry),
+    points: idle.alsoWhenIdle(work.duringEachSource, idle.forAnExpiry, idle.withinPaths),
     effect: cutOff,
     proof: outlasted,
     happens:
