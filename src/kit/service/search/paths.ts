@@ -155,7 +155,7 @@ function endingOf({
   if (hasRareStatus === true)
     return status === undefined
       ? ' before an error without a code'
-      : ` before status ${plain(String(status))}`;
+      : ` before status ${plain(status)}`;
   if (rejection !== undefined) return ' before a rejection';
   return ENDINGS[kind] ?? (isTerminatedDownstream === true ? ' before a term downstream' : '');
 }
