@@ -15,7 +15,7 @@ export interface ExitCode {
 const USAGE: ExitCode = {
   code: EXIT_USAGE,
   name: 'usage',
-  meaning: 'a flag, a variable or a file is wrong: one line says what, and nothing was started',
+  meaning: 'a flag, a variable or a file is wrong: one line says what, and there is no result',
 };
 const HARNESS: ExitCode = {
   code: EXIT.harness,
