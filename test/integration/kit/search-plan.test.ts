@@ -756,6 +756,8 @@ it('a partition meets the work on each source, and comes once before all work', 
     'open',
     'IN',
     'ready',
+    'test',
+    'test',
   ]);
 });
 
@@ -1195,6 +1197,21 @@ describe('the result', () => {
     expect(lastOf(steps)).toMatch(/some publishes on out \(not all.*during the work on three/);
     expect(lastOf(steps.filter(({ atMs }) => atMs !== 900))).toContain(
       "some of a handler's publishes on out",
+    );
+  });
+
+  it('a watch that only the start reads gets no partition, and prevents none', () => {
+    const messages = work([1, 1], 'serial', () => 0);
+    const own = stepsOf(messages);
+    const watched = { ...own[0]!, stream: 'KV_S', subject: '$KV.S.key', label: 'key', atMs: -9 };
+    const baseline = baselineOf(messages, { steps: [watched, ...own], readyMs: -1 });
+    expect(pointsOf(baseline, 'partition').map(({ stream, at }) => stream ?? at)).toEqual([
+      'IN',
+      'ready',
+      'test',
+    ]);
+    expect(resultOf(baseline, optionsOf('partition'), () => proved('')).last).toMatch(
+      /a partition during the work on [^;]*KV/,
     );
   });
 

@@ -37,6 +37,8 @@ export interface KnownService {
   readonly isLate?: boolean;
   /** Whether one of its instances was ready only after another had finished a message. */
   readonly hasSuccessor?: boolean;
+  /** When its first instance was ready. */
+  readonly readyMs?: number;
   /** How many messages the test had sent when it was ready. Default 0. */
   readonly sentBefore?: number;
   /** By `STREAM.name`: how long the server keeps each of its consumers without a reader. */
@@ -148,6 +150,7 @@ export async function observeBaseline(
           handling !== undefined &&
           names.some((each) => each !== service && atMs < (traffic.readyMs.get(each) ?? 0)),
       ),
+      readyMs,
       sentBefore,
       expiriesMs: new Map(
         [...consumers, ...created]

@@ -76,8 +76,9 @@ export const withinPaths: Choice = (_early, service, baseline) => {
     ...sitesIn(inputs, baseline.streams),
     ...allPathsOf(service, baseline).filter(({ steps }) => steps[0]!.among === undefined),
   ];
-  // Each source has to give work again.
-  const end = minOf(sourcesIn(inputs, baseline.streams).map((source) => spanOf(source)[1]));
+  // Each source has to give work again. Of one that the test does not feed itself, that is not known.
+  const lasts = sourcesIn(inputs, baseline.streams).map((source) => spanOf(source)[1]);
+  const end = minOf(lasts.filter((last) => last > 0));
   const spans = groups
     .map(spanOf)
     .map(([first, last]): Span => [Math.max(first, service.sentBefore ?? 0), Math.min(last, end)]);

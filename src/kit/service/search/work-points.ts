@@ -44,10 +44,11 @@ export function sourcesLeftOut(baseline: Baseline): string[] {
 }
 
 /** The point of a source meets only one of its kinds and ports. If several are in hand, it is not known which. */
-function otherKinds({ steps }: KnownService, { streams }: Baseline): string[] {
+function otherKinds(service: KnownService, { streams }: Baseline): string[] {
+  const { steps } = service;
   const inputs = inputsIn(steps);
   const ends = endsIn(steps);
-  const inHand = sourcesIn(inputs, streams).map(({ steps: own }) => {
+  const inHand = afterStart(sourcesIn(inputs, streams), service).map(({ steps: own }) => {
     const received = own.slice(0, partitionPlaceIn(own, steps));
     return received.filter(
       (step) => (ends.get(deliveryKey(step))?.atMs ?? Infinity) >= received.at(-1)!.atMs,
@@ -65,15 +66,24 @@ function otherKinds({ steps }: KnownService, { streams }: Baseline): string[] {
     .map(({ where, steps: [first] }) => `${siteText(where)}${portSuffix(first!)}`);
 }
 
+/** Leaves out what only its start reads, such as a watch, if others remain. A partition would outlast the time for that start. */
+function afterStart(
+  sources: readonly Site<TimedStep>[],
+  { readyMs = 0 }: KnownService,
+): readonly Site<TimedStep>[] {
+  const later = sources.filter(({ steps }) => steps.some(({ atMs }) => atMs >= readyMs));
+  return later.length > 0 ? later : sources;
+}
+
 /** Each stream and subscription comes before the second consumer of any stream. */
-function sourcePoints({ name: service, steps }: KnownService, { streams }: Baseline): Point[] {
-  const points = sourcesIn(inputsIn(steps), streams).map(
-    ({ where, steps: own }, _, { length }) => ({
-      service,
-      ...(length > 1 && where),
-      ...partitionPointIn(own, steps),
-    }),
-  );
+function sourcePoints(known: KnownService, { streams }: Baseline): Point[] {
+  const { name: service, steps } = known;
+  const sources = sourcesIn(inputsIn(steps), streams);
+  const points = afterStart(sources, known).map(({ where, steps: own }) => ({
+    service,
+    ...(sources.length > 1 && where),
+    ...partitionPointIn(own, steps),
+  }));
   const rankOf = (point: Point): number =>
     point.stream === undefined
       ? 0
