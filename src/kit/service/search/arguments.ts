@@ -51,11 +51,13 @@ export function checkPoint(point: FaultPoint): void {
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
   if (point.quiet !== undefined) {
     parsePositiveDuration('arm: quiet', point.quiet);
-    const mayWait = fault === 'sigterm' || fault === 'partition' || point.idleClose === true;
+    const isIdleOutage = fault === 'dependencyOutage' && point.exchange === undefined;
+    const mayWait =
+      fault === 'sigterm' || fault === 'partition' || isIdleOutage || point.idleClose === true;
     if (!mayWait || (at !== 'idle' && at !== 'ready' && at !== 'test'))
       throw ruleError(
         'arm',
-        "quiet needs fault: 'sigterm' or 'partition' or idleClose: true, and at: 'idle', 'ready' or 'test'",
+        "quiet needs fault: 'sigterm', 'partition' or 'dependencyOutage' without an exchange, and at: 'idle', 'ready' or 'test'",
       );
   }
   for (const key of FLAGS) {

@@ -3,6 +3,7 @@ import { minOf } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
+import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { fits, indexesOf, shapesOf, unorderedShapes, type Shape } from './exchange-shapes.js';
@@ -16,7 +17,13 @@ import {
   type PointFinder,
 } from './goal.js';
 import { idleBefore } from './idle-points.js';
-import { afterLastOpening, causesIn, idleCloses, leavesClosesOut } from './kept-connections.js';
+import {
+  afterLastOpening,
+  causesIn,
+  idleCloses,
+  keptOpenings,
+  leavesClosesOut,
+} from './kept-connections.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { allPathsOf, deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
@@ -102,16 +109,23 @@ export const forOutages: PointFinder = ({ baseline }) =>
     const { service, dependency, handlers, background, underLoad, ofKinds } = use;
     const closes = use.keepsConnections ? idleCloses(service, baseline) : [];
     const idle = [...idlePoint(service, baseline), ...closes];
-    return [
-      ...[...handlers, background.filter(isKnownByRequest)].flatMap((goals) =>
-        ends(goals, OUTAGES_MAX),
+    const goals = [
+      ...[...handlers, background.filter(isKnownByRequest)].flatMap((own) =>
+        ends(own, OUTAGES_MAX),
       ),
       ...underLoad,
       ...ofKinds,
       ...idle.map((point) => ({ points: [{ ...point, dependency }] })),
-      ...handlers.flatMap((goals) => aroundResponses(goals, use)),
+      ...handlers.flatMap((own) => aroundResponses(own, use)),
     ];
+    return [...goals, ...afterLongQuiet(goals, baseline)];
   });
+
+/** A test that needs a longer silence has work that begins late, and that may open a connection. */
+function afterLongQuiet(goals: readonly Goal[], { quietMs }: Baseline): Goal[] {
+  const idle = goals.filter(({ points: [point] }) => point!.at === 'idle');
+  return goalsWith({ quiet: `${quietMs}ms` }, quietMs > QUIET_MS ? idle : []);
+}
 
 /** A dependency can also crash with its work done, or between two calls of a handler. */
 function aroundResponses(goals: readonly Goal[], { keepsConnections }: Use): Goal[] {
@@ -209,9 +223,15 @@ function usesIn(baseline: Baseline): Use[] {
         ...setUpPoints(setUps, exchanges, service, baseline),
         ...kindPoints(kinds, loaded.underLoad[0]?.shape, service, baseline),
       ].map((point) => ({ points: [{ ...where, ...point }] }));
-      const opens = (input: TimedStep): boolean =>
-        byInput.get(input)?.some(({ previous }) => previous === null) === true;
-      const opened = afterLastOpening(paced, opens, baseline)
+      const kept = keptOpenings(inTurn);
+      const afterLast = (opens: (each: Exchange) => boolean): Point[] =>
+        afterLastOpening(paced, (input) => byInput.get(input)?.some(opens) === true, baseline);
+      // Short connections, as of a health check, must not hide one that stays.
+      const opened = [
+        ...afterLast(({ previous }) => previous === null),
+        ...afterLast((each) => kept.has(each)),
+      ]
+        .filter(({ hold }, at, all) => hold !== all[at - 1]?.hold)
         .filter(({ hold }) =>
           ofKinds.every(({ points: [other] }) => other!.at !== 'idle' || other!.hold !== hold),
         )
@@ -222,7 +242,11 @@ function usesIn(baseline: Baseline): Use[] {
         handlers,
         background,
         ...loaded,
-        ofKinds: [...ofKinds, ...opened],
+        ofKinds: [
+          ...ofKinds,
+          ...opened,
+          ...(polls ? [] : paths).flatMap((each) => beforeLaterOpening(each, kept, where)),
+        ],
         setsUpLast: setUps.includes(baseline.sentByTest),
         keepsConnections: [...exchanges, ...inTurn].some(({ previous }) => previous !== null),
       };
@@ -297,6 +321,22 @@ function setUpPoints(
     points.push({ at: 'ready', nth: service.instances, hold: Math.max(2, sentByTest) });
   // At `ready`, a service that the test starts later would have to start during the outage.
   return points.filter(({ at }) => at !== 'ready' || service === services.at(-1));
+}
+
+/** An outage before its message would fail the handler's earlier exchange, and end before this connection opens. */
+function beforeLaterOpening(
+  { source, all, path }: Handler,
+  kept: ReadonlySet<Exchange>,
+  where: Where,
+): Goal[] {
+  const points = all.flatMap(({ nth, own }) =>
+    own.flatMap((each, at): Point[] =>
+      kept.has(each) && (own[at - 1]?.responseBytes ?? 0) > 0
+        ? [{ ...where, ...source, nth, exchange: at, begins: 'afterResponse' }]
+        : [],
+    ),
+  );
+  return points.slice(0, OUTAGES_MAX).map((point) => ({ points: [point], ...(path && { path }) }));
 }
 
 /**

@@ -100,7 +100,7 @@ export interface FaultPoint {
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
-  /** Of `sigterm`, `partition` and `idleClose` at `idle`, `ready` or `test`: it first waits until the services have been silent for this long. The first two also wait until they pull again. */
+  /** Of `sigterm`, `partition` and `dependencyOutage` at `idle`, `ready` or `test`: it first waits until the services have been silent for this long. The first two also wait until they pull again. */
   readonly quiet?: string;
   /**
    * The test's messages from this number on wait until the fault has come and gone, so that work

@@ -1,5 +1,6 @@
 /** The points at which a dependency closes the connections that an idle service keeps. */
 import { maxOf } from '../../../base/collections.js';
+import type { Exchange } from '../outside/exchanges.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { Point } from './goal.js';
@@ -27,6 +28,14 @@ export function leavesClosesOut(
   { sentByTest }: Baseline,
 ): boolean {
   return sentByTest === sentBefore || sentByTest - sentBefore > CLOSES_MAX;
+}
+
+/** The first exchanges of the connections that serve more than one. */
+export function keptOpenings(exchanges: readonly Exchange[]): Set<Exchange> {
+  const followedMs = new Set(exchanges.map(({ previous }) => previous?.atMs));
+  return new Set(
+    exchanges.filter(({ previous, atMs }) => previous === null && followedMs.has(atMs)),
+  );
 }
 
 /**

@@ -427,3 +427,34 @@ it.each([
     hold,
   });
 });
+
+describe('a connection that opens late', () => {
+  const from = (first: number, lagMs: number): Exchange[] =>
+    onConnection(MESSAGES.slice(first).map(({ beganMs }) => [beganMs + lagMs, 20, 0]));
+  function outagesOf(exchanges: Exchange[], quietMs = 300): Point[] {
+    const known = baselineOf(exchanges.sort((one, other) => one.atMs - other.atMs));
+    const baseline = { ...known, sends: MESSAGES.map(() => 'in.a'), sentByTest: 8, quietMs };
+    const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+    return goals.flatMap(({ points }) => points).filter(({ idleClose }) => idleClose !== true);
+  }
+
+  it('is refused after the earlier exchange of its handler', () => {
+    expect(outagesOf([...from(0, 1), ...from(0, 9)])).toContainEqual(
+      expect.objectContaining({ nth: 1, exchange: 1, begins: 'afterResponse' }),
+    );
+  });
+
+  it('meets an idle outage among short ones', () => {
+    const short = from(0, 1).map((each) => ({ ...each, previous: null }));
+    expect(outagesOf([...short, ...from(4, 9)])).toContainEqual(
+      expect.objectContaining({ at: 'idle', nth: 5 }),
+    );
+  });
+
+  it.each([
+    [300, []],
+    [2_000, ['2000ms']],
+  ])('gets the quiet of the test: %i', (quietMs, added) => {
+    expect(outagesOf(from(0, 1), quietMs).flatMap(({ quiet }) => quiet ?? [])).toEqual(added);
+  });
+});
