@@ -155,12 +155,12 @@ onServers('the search outside NATS', () => {
         [1, 2, 3],
       ];
       expect(places).toEqual(
-        [all, all, all, 'ready', 'idle', IDS.map(() => 'test'), all, followed, followed]
+        [all, all, all, 'ready', 'idle', IDS.map(() => 'test'), all, followed, followed, 'idle']
           .flat()
           .map((place) => `${place} passed`),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 28: /.test(line))).toHaveLength(28);
+      expect(progress.filter((line) => /^\d+ of 29: /.test(line))).toHaveLength(29);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 
