@@ -67,10 +67,10 @@ function otherKinds(service: KnownService, { streams }: Baseline): string[] {
 }
 
 /** Leaves out what only its start reads, such as a watch, if others remain. A partition would outlast the time for that start. */
-function afterStart(
-  sources: readonly Site<TimedStep>[],
+function afterStart<Source extends Pick<Site<TimedStep>, 'steps'>>(
+  sources: Source[],
   { readyMs = 0 }: KnownService,
-): readonly Site<TimedStep>[] {
+): Source[] {
   const later = sources.filter(({ steps }) => steps.some(({ atMs }) => atMs >= readyMs));
   return later.length > 0 ? later : sources;
 }
