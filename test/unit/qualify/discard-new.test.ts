@@ -115,3 +115,23 @@ it('a stream may keep more than a lowered limit, but take no more', () => {
   expect(symptomsUnder(configs, (second) => (second < 5 ? 'a' : 'b'))).toEqual([]);
   expect(symptomsUnder(configs, () => 'a')).toEqual(['lingering']);
 });
+
+it.each([1, 50])('an excess of %i is an amount, so a comparison sees it grow', (excess) => {
+  const messages = 5 + excess;
+  const reports = Array.from({ length: 30 }, (_, at) => ({
+    first: at + 1,
+    last: at + messages,
+    messages,
+    atMs: 1_000 * at,
+  }));
+  const facts = factsOfConfig({ name: 'S', discard: 'new', max_msgs: 5 });
+  const found = misappliedLimits({
+    messages: [],
+    refused: [],
+    subjectOf: () => 'a',
+    sightings: new Map([['n1', reports]]),
+    periods: [{ facts, fromMs: 0, untilMs: Infinity }],
+    disturbances: new Disturbances(),
+  });
+  expect(found.map(({ amounts }) => amounts)).toEqual([{ 'max_msgs during the run': excess }]);
+});
