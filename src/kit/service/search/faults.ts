@@ -335,7 +335,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: outlasted,
     happens:
       'During the work on each of up to three consumers and subscriptions, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
-      'It is also cut off between two of its messages, before them if a kind or a path may end early, and while it is idle if its consumer expires within 30 s.',
+      'It is also cut off between two messages that the test sends to it, before any if a kind or a path may end early, and while it is idle if its consumer expires within 30 s.',
     shows:
       'Its client made 12 attempts to connect, or a pass names how many it made. An expiring consumer was gone.',
     finds: 'Its client gives up, it stops reading, or its consumer expires.',
