@@ -129,7 +129,11 @@ function checkOrigin(where: string, origin: Json): void {
 export function checkChanges(where: string, changes: Json, config: Json): void {
   const isKept = retentionOf({ ...config, ...changes }) === retentionOf(config);
   const fixed = isKept ? FIXED.find((key) => key in changes) : 'retention';
-  if (fixed !== undefined) throw ruleError(`${where}.${fixed}`, 'it cannot change during a run');
+  if (fixed !== undefined)
+    throw ruleError(
+      `${where}.${fixed}`,
+      'lockstep cannot check a run in which it changes; leave it out',
+    );
   checkFeatures(where, changes);
   checkSourceLimits(where, { ...config, ...changes });
 }

@@ -71,7 +71,8 @@ function missedBy({ faults }: StreamsPlan, fault: FaultOutcome): Miss[] {
 }
 
 /** A fault of a copy or of its origin tests the two together. */
-function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): Miss[] {
+function untouched(plan: StreamsPlan, faults: readonly FaultOutcome[]): Miss[] {
+  const { streams } = plan;
   const met = new Set(faults.flatMap((fault) => fault.met));
   return streams.flatMap(({ config, consumers }) => {
     const { name } = config;
@@ -79,7 +80,7 @@ function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): M
       .map((other) => other.config)
       .filter((other) => originsOf(other).includes(name) || originsOf(config).includes(other.name));
     if (![config, ...partners].some((each) => met.has(each.name)))
-      return { streams: [name], text: `${name} met no fault; add one with stream: ${name}` };
+      return { streams: [name], text: `${name} met no fault; ${remedyFor(name, plan, faults)}` };
     const meets = (consumer: string, fault: FaultOutcome): boolean =>
       fault.met.includes(name) && (fault.consumer ?? consumer) === consumer;
     return consumers
@@ -90,6 +91,15 @@ function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): M
         text: `the consumer ${consumer} of ${name} met no fault; add one for it`,
       }));
   });
+}
+
+function remedyFor(name: string, plan: StreamsPlan, faults: readonly FaultOutcome[]): string {
+  const isOwn = (id: string): boolean =>
+    plan.faults.some((each) => each.id === id && each.streams.includes(name));
+  const update = faults.find(({ id, kind }) => kind === 'update' && isOwn(id));
+  return update === undefined
+    ? `add one with stream: ${name}`
+    : `give the update (${update.id}) a value that it does not have yet`;
 }
 
 function uncovered(text: string): Reason {

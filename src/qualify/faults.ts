@@ -26,7 +26,6 @@ import { untilWorking } from './upgrade-wait.js';
 /** How long a fault that is due waits for its target, and a step-down for another leader. */
 const TARGET_WAIT_MS = 90_000;
 const STEP_MS = 5;
-const NO_REPLICAS = 'none of its streams has more than one replica';
 
 export interface FaultOutcome {
   readonly id: string;
@@ -200,10 +199,8 @@ export class FaultSchedule {
         each.isUp || each.isFrozen ? each.name : [],
       );
     };
-    if (this.#lacksReplicas(fault) && !this.#awaitsScaling(fault)) {
-      outcome.reason = NO_REPLICAS;
-      return;
-    }
+    outcome.reason = this.#awaitsScaling(fault) ? null : this.#lackOfReplicas(fault);
+    if (outcome.reason !== null) return;
     const fromMs = Date.now();
     try {
       if (await this.#injector.injectWhenPossible(fault, { withinMs: TARGET_WAIT_MS, look }))
@@ -215,7 +212,8 @@ export class FaultSchedule {
       if (upsets(fault) && !lasts(outcome)) disturbances.attempt({ fromMs, untilMs: Date.now() });
     }
     const seen = outcome.reason ?? (await this.#obstacle(fault));
-    outcome.reason = `it was not possible within ${duration(TARGET_WAIT_MS)}: ${seen}`;
+    const waitedMs = Math.min(TARGET_WAIT_MS, Date.now() - fromMs);
+    outcome.reason = `it was not possible within ${duration(waitedMs)}: ${seen}`;
   }
 
   #followsUpdateAtOnce({ trigger }: FaultPlan): boolean {
@@ -229,13 +227,20 @@ export class FaultSchedule {
       const complaint = await complaintOf(server);
       if (complaint !== null) return `/healthz of ${server.name}: ${complaint}`;
     }
-    return this.#lacksReplicas(fault) ? NO_REPLICAS : 'its target did not exist';
+    return this.#lackOfReplicas(fault) ?? 'its target did not exist';
   }
 
-  #lacksReplicas({ action, streams: names }: StreamFaultPlan): boolean {
-    const { streams } = this.#options;
+  /** Null: its streams have enough of them. */
+  #lackOfReplicas({ action, target, streams: names }: StreamFaultPlan): string | null {
+    const own = names.map((name) => this.#options.streams.get(name)!);
+    const isSingle = (config: Json): boolean => replicasOf(config) === 1;
+    // A former follower keeps its copy for a moment.
+    if (target?.kind === 'follower' && own[0]!.revisions.configs.every(isSingle))
+      return `${names[0]!} has one replica, and so no follower`;
     const movesLeaders = action.kind === 'stepDown' || action.kind === 'consumerStepDown';
-    return movesLeaders && names.every((name) => replicasOf(streams.get(name)!.config) === 1);
+    return movesLeaders && own.every(({ config }) => isSingle(config))
+      ? 'none of its streams has more than one replica'
+      : null;
   }
 
   /** Whether an update that is still to come gives one of the fault's streams more replicas. */

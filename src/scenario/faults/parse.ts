@@ -51,11 +51,17 @@ function planAction(source: FaultSource, kind: FaultKind): FaultAction {
   return { kind, ...plan?.(given) } as FaultAction;
 }
 
+/** Each of the two parameters that say how long a fault lasts, with the other. */
+const LENGTHS: Partial<Record<Parameter, Parameter>> = { for: 'restartAfter', restartAfter: 'for' };
+
 function checkParameters({ where, fault }: FaultSource, kind: FaultKind): void {
   const takes = (taker: FaultKind, parameter: Parameter): boolean =>
     parameter in (factsOf(taker).takes ?? {});
   for (const parameter of Object.keys(PARAMETERS) as Parameter[]) {
     if (fault[parameter] === undefined || takes(kind, parameter)) continue;
+    const other = LENGTHS[parameter];
+    if (other !== undefined && takes(kind, other))
+      throw ruleError(`${where}.${parameter}`, `${kind} does not take it; write ${other}`);
     const owners = FAULT_KINDS.filter((known) => takes(known, parameter));
     const does = `${owners.join(', ')} ${owners.length === 1 ? 'does' : 'do'}`;
     throw ruleError(`${where}.${parameter}`, `${kind} does not take it; ${does}`);

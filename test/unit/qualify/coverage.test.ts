@@ -61,6 +61,12 @@ it.each<[string, object[], Met[], string[]]>([
     [[{ kill: 'r3' }, 'A']],
     ['B met no fault; add one with stream: B'],
   ],
+  [
+    'an update that changed only another stream',
+    [A, B],
+    [[{ update: { num_replicas: 3 } }, 'B']],
+    ['A met no fault; give the update (faults[0]) a value that it does not have yet'],
+  ],
   ['an origin whose mirror met one', [B, M], [[{ kill: 'r3' }, 'M']], []],
   ['a server without a copy beside one with', [B], [[{ kill: 'r3' }], [{ kill: 'r1' }, 'B']], []],
   [

@@ -62,7 +62,7 @@ describe('faults: kinds, targets, parameters', () => {
     [
       'parameter of another kind',
       { kill: 'leader', for: '1s', ...AT },
-      `.for: kill does not take it; ${takersOf('for')} do`,
+      '.for: kill does not take it; write restartAfter',
     ],
     [
       'to of another kind',
