@@ -1,6 +1,6 @@
 /** Finds the messages that a stream gives back with other headers or another time than it took. */
 import { isDeepStrictEqual } from 'node:util';
-import { getOrInsert } from '../base/collections.js';
+import { getOrInsert, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { Disturbances } from './disturbances.js';
 import { idHeaderOf, type Found, type Published } from './ledger.js';
@@ -11,11 +11,16 @@ const NS_PER_MS = 1_000_000n;
 /** Servers add, rewrite or remove their own headers, except for these two. */
 const OF_SERVERS = /^Nats-(?!Msg-Id$|Rollup$)/;
 
+/** The sequence under which a message was read, and the replicas that are known to have altered it. */
+interface Altered {
+  readonly seq: number;
+  readonly servers: Set<string>;
+}
+
 export class Alterations {
-  /** Each with the sequence under which it was read. */
   readonly #altered = {
-    headers: new Map<Published, number>(),
-    timestamps: new Map<Published, number>(),
+    headers: new Map<Published, Altered>(),
+    timestamps: new Map<Published, Altered>(),
   };
   readonly #keepsOriginals: boolean;
   readonly #faults: Pick<Disturbances, 'overMs'>;
@@ -28,28 +33,35 @@ export class Alterations {
     this.#keepsOriginals = keepsOriginals;
   }
 
+  /** Each replica counts toward the amount. */
   get obstacles(): Obstacle[] {
-    return Object.entries(this.#altered).flatMap(([part, seqs]) =>
-      proven('changed', part, [...seqs.values()], (seq, amount) => {
+    return Object.entries(this.#altered).flatMap(([part, all]) =>
+      proven('changed', part, [...all.values()], ({ seq }, amount) => {
         const what = `${counted(amount, 'message')} with other ${part}`;
         return `it gave back ${what}, the first is ${grouped(seq)}`;
-      }),
+      }).map((each) => ({
+        ...each,
+        amount: sumOf([...all.values()], ({ servers }) => servers.size || 1),
+      })),
     );
   }
 
   /** Call it whenever a replica or a consumer gives back a message. */
-  note(message: Published, { seq, timestamp, headers }: Found): void {
+  note(message: Published, { seq, timestamp, headers, server }: Found): void {
     // Under another sequence it is shifted or duplicated.
     if (this.#keepsOriginals && seq !== (message.seq ?? seq)) return;
+    const addTo = (all: Map<Published, Altered>): void => {
+      const { servers } = getOrInsert(all, message, () => ({ seq, servers: new Set<string>() }));
+      if (server !== undefined) servers.add(server);
+    };
     const storedMs = Number(timestamp / NS_PER_MS);
     const latestMs = (this.#keepsOriginals ? message.acknowledgedMs : null) ?? Date.now();
     const isInTime =
       storedMs >= message.sentMs - CLOCK_SLACK_MS && storedMs <= latestMs + CLOCK_SLACK_MS;
     if (!isInTime || this.#firstTimestamp(message, seq, timestamp) !== timestamp)
-      this.#altered.timestamps.set(message, seq);
+      addTo(this.#altered.timestamps);
     const sent = Object.entries({ ...message.headers, ...idHeaderOf(message) });
-    if (!isDeepStrictEqual(linesOf(headers), linesOf(sent)))
-      this.#altered.headers.set(message, seq);
+    if (!isDeepStrictEqual(linesOf(headers), linesOf(sent))) addTo(this.#altered.headers);
   }
 
   #firstTimestamp(message: Published, seq: number, timestamp: bigint): bigint {

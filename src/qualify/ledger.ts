@@ -61,6 +61,8 @@ export const SOURCE_HEADER = 'Nats-Stream-Source';
 export interface Found extends Pick<StoredMessage, 'seq' | 'timestamp' | 'payload'> {
   readonly subject: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
+  /** The one whose replica was read. A consumer or a get does not tell. */
+  readonly server?: string;
 }
 
 /** Null: such a message was never published to this stream. Undefined: the server wrote it. */

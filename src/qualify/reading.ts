@@ -35,7 +35,7 @@ export async function readCopy(
   for await (const batch of batchesOf(await openReader(access, request))) {
     for (const stored of messagesOf(batch)) {
       const found = foundInStore(stored);
-      const message = identify(found);
+      const message = identify({ ...found, server });
       if (message === undefined) markers?.set(stored.seq, found.subject);
       else held.set(stored.seq, message);
     }

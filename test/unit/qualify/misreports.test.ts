@@ -89,6 +89,24 @@ it.each<[Record<string, string>, Record<string, string>, number]>([
 });
 
 it.each([
+  [[], 1],
+  [['n1', 'n1'], 1],
+  [['n1', 'n2', 'n3'], 3],
+])('a header that a consumer and the replicas %j alter has the amount %i', (servers, amount) => {
+  const [alterations, message] = [new Alterations(true, { overMs: 0 }), acknowledged()];
+  const found = {
+    seq: 2,
+    timestamp: 5_005n * NS_PER_MS,
+    subject: 'a',
+    payload: Buffer.alloc(0),
+    headers: [],
+  };
+  alterations.note(message, found);
+  for (const server of servers) alterations.note(message, { ...found, server });
+  expect(alterations.obstacles).toMatchObject([{ parts: ['headers'], amount }]);
+});
+
+it.each([
   ['in order', [5, 6, 7], 5, 0, 0],
   ['below first_seq', [1, 2, 3], 5, 0, 3],
   ['out of order', [5, 7, 6], 0, 0, 1],
