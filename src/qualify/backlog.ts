@@ -1,75 +1,125 @@
 /**
- * The messages that the workers of a queue leave unacknowledged through a reading. An empty queue
- * refutes no count and no read.
+ * The messages that the workers of a queue leave unacknowledged, through the faults or through a
+ * reading. An empty queue has nothing to lose, and refutes no count and no read.
  */
+import { maxOf } from '../base/collections.js';
+import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import type { Checked } from './check.js';
+import { isQueue, mayRefuse } from './config.js';
 import type { Ledger, Published } from './ledger.js';
+import { RECORD_BYTES_MAX } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
+import type { StreamPlan } from './plan.js';
 import type { Obstacle } from './symptoms.js';
 import type { TestedConsumer } from './workloads/consumer.js';
 
-/** For each worker. Those of the sample and of the last messages are together too few for a stall. */
+/** For each worker. Those of the sample and of the later messages are together too few for a stall. */
 const WITHHELD = 3;
+/** For each worker: the messages for which a queue needs room, so that its backlog does not block the load. */
+const ROOM_MIN = 25;
+
+export const STARTED_EMPTY = 'started empty, and lacks';
 
 interface Queue {
   readonly ledger: Pick<Ledger, 'messages'>;
   readonly consumers: readonly Pick<TestedConsumer, 'selects' | 'withhold'>[];
 }
 
+interface Share {
+  readonly consumer: Queue['consumers'][number];
+  readonly ofSample: Published[];
+  readonly later: Published[];
+}
+
+/**
+ * Whether a stream gets a backlog through the faults. Other bugs need a queue that drains, so the
+ * seeds take turns.
+ *
+ * @param updates  the changes that the faults make
+ */
+export function keepsBacklog(
+  { config, load, consumers, isCopied }: StreamPlan,
+  updates: readonly Json[],
+  seed: number,
+): boolean {
+  if (!isQueue(config) || load === null || isCopied || seed % 2 === 0) return false;
+  const messages = ROOM_MIN * consumers.length;
+  const ofMessage = maxOf(load.sizes) + RECORD_BYTES_MAX;
+  const usage = { messages, bytes: messages * ofMessage, ofSubject: messages, ofMessage };
+  const configs: Json[] = [config];
+  for (const changes of updates) configs.push({ ...configs.at(-1), ...changes });
+  return !configs.some((each) => mayRefuse(each, usage));
+}
+
 export class Backlog {
-  readonly #queue: Queue;
-  /** Where the sample begins and ends in the ledger. */
+  readonly #ledger: Queue['ledger'];
+  readonly #shares: readonly Share[];
+  /** In the ledger: where the sample begins and ends, and the next message to deal out. */
   readonly #from: number;
   #to = Infinity;
+  #next: number;
 
-  /** Begins with a sample of the load, of which the workers keep different messages. */
-  constructor(queue: Queue) {
-    const { ledger, consumers } = queue;
-    this.#queue = queue;
+  /** Begins with a sample, of which the workers keep different messages. */
+  constructor({ ledger, consumers }: Queue) {
+    this.#ledger = ledger;
     this.#from = ledger.messages.length;
-    for (const [nth, consumer] of consumers.entries()) {
-      const later = (): Published[] =>
-        ledger.messages.slice(this.#to).filter((each) => consumer.selects(each));
-      consumer.withhold(() => [...this.#shares()[nth]!, ...later().slice(0, WITHHELD)]);
-    }
+    this.#next = this.#from;
+    this.#shares = consumers.map((consumer) => ({ consumer, ofSample: [], later: [] }));
+    for (const [nth, consumer] of consumers.entries())
+      consumer.withhold(() => messagesOf(this.#dealt()[nth]!));
   }
 
-  /** Deals the sample out. Only a message that no other worker keeps shows a replica that ignores a consumer. */
-  #shares(): Published[][] {
-    const { ledger, consumers } = this.#queue;
-    const shares = consumers.map((): Published[] => []);
-    for (const message of ledger.messages.slice(this.#from, this.#to)) {
-      const open = shares.filter(
-        ({ length }, nth) => length < WITHHELD && consumers[nth]!.selects(message),
-      );
-      open.sort((one, other) => one.length - other.length)[0]?.push(message);
+  /** Only a message that no other worker keeps shows a replica that ignores a consumer. */
+  #dealt(): readonly Share[] {
+    for (const message of this.#ledger.messages.slice(this.#next)) {
+      const isOfSample = this.#next++ < this.#to;
+      const open = this.#shares
+        .filter(({ consumer }) => consumer.selects(message))
+        .map(({ ofSample, later }) => (isOfSample ? ofSample : later))
+        .filter(({ length }) => length < WITHHELD)
+        .sort((one, other) => one.length - other.length);
+      for (const list of isOfSample ? open.slice(0, 1) : open) list.push(message);
     }
-    return shares;
+    return this.#shares;
   }
 
   /** A limit may push the sample out, so they also keep some of the messages that follow. */
   endSample(): void {
-    this.#to = this.#queue.ledger.messages.length;
+    this.#to = this.#ledger.messages.length;
   }
 
   release(): void {
-    for (const consumer of this.#queue.consumers) consumer.withhold(() => []);
+    for (const { consumer } of this.#shares) consumer.withhold(() => []);
+  }
+
+  /** Whether a message of its sample has had to stay all the time. */
+  hasLasted(removedMs: Checked['removedMs']): boolean {
+    return this.#dealt().some(({ ofSample }) => dueOf(ofSample, removedMs).length > 0);
   }
 
   /** What a follower lacks by its report, since it cannot be read. */
   missingOn(
     { server, before }: Pick<ReportedCopy, 'server' | 'before'>,
     removedMs: Checked['removedMs'],
+    wasErased = false,
   ): Obstacle[] {
-    const due = this.#queue.ledger.messages
-      .slice(this.#from)
-      .flatMap(({ seq }) =>
-        seq !== null && seq <= before.last && removedMs(seq) === Infinity ? seq : [],
-      );
+    const due = dueOf(this.#ledger.messages.slice(this.#from), removedMs).filter(
+      (seq) => seq <= before.last,
+    );
     const kept = Math.min(before.messages, due.filter((seq) => seq >= before.first).length);
     const amount = due.length - kept;
-    const text = `${server} lacks ${counted(amount, 'message')} that a consumer has yet to finish`;
+    const lacks = wasErased ? STARTED_EMPTY : 'lacks';
+    const text = `${server} ${lacks} ${counted(amount, 'message')} that a consumer has yet to finish`;
     return amount === 0 ? [] : [{ symptom: 'lost', amount, parts: ['backlog'], text }];
   }
+}
+
+function messagesOf({ ofSample, later }: Share): Published[] {
+  return [...ofSample, ...later];
+}
+
+/** The sequences of those that have to stay. */
+function dueOf(messages: readonly Published[], removedMs: Checked['removedMs']): number[] {
+  return messages.flatMap(({ seq }) => (seq !== null && removedMs(seq) === Infinity ? seq : []));
 }

@@ -1,5 +1,6 @@
 /** Recognises the findings that look like a bug of docs/server-bugs.md. They still count. */
 import { isAtLeast } from '../nats/version.js';
+import { STARTED_EMPTY } from './backlog.js';
 import { FULL_REFUSAL } from './config.js';
 import { EVERYWHERE, UNMARKED } from './differences.js';
 import type { Finding } from './findings.js';
@@ -83,6 +84,11 @@ const KNOWN: readonly KnownBug[] = [
       symptom === 'lingering' &&
       parts.includes('replicas') &&
       traits.endsWith('replicated, delete markers'),
+  },
+  {
+    title: 'An empty replica of an interest stream skips its backlog',
+    isLike: ({ traits, text }) =>
+      text.includes(STARTED_EMPTY) && traits.startsWith('interest stream'),
   },
   {
     title: 'An interest stream drops a message while it scales down',

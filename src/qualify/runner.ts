@@ -11,8 +11,9 @@ import { complaintOf } from '../nats/servers/monitor.js';
 import type { Reason } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
 import { Testbed, type ServerSetup } from '../testbed/testbed.js';
-import { originsOf } from './config.js';
+import { isQueue, originsOf } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
+import { Backlog, keepsBacklog } from './backlog.js';
 import { Blocks } from './blocks.js';
 import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
@@ -25,7 +26,7 @@ import { judgeStreams } from './judge.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
-import { SKIPPABLE, TAIL_ORDER } from './untested.js';
+import { BACKLOG, SKIPPABLE, TAIL_ORDER } from './untested.js';
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
@@ -248,6 +249,9 @@ export class Runner {
         const where = `${plan.where}${textOf(detail?.['within'])}`;
         throw new LockstepError(code, `${placeOf(where)}: ${where}: ${message}`);
       });
+      if (keepsBacklog(plan, updatesOf(this.#plan, stream.name), seed))
+        stream.backlog = new Backlog(stream);
+      else if (isQueue(plan.config)) stream.untested.push(BACKLOG);
       streams.set(stream.name, stream);
       this.topics.set(stream.name, stream.untested);
     }
@@ -290,6 +294,7 @@ export class Runner {
             ),
       ),
     );
+    for (const { backlog } of streams) backlog?.endSample();
     Object.assign(this.#disturbances, { areOn: true, beganMs: Date.now() });
     const started = origins.map(
       ({ publisher }) =>

@@ -8,7 +8,7 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { seenOf } from '../nats/servers/monitor.js';
 import type { Backlog } from './backlog.js';
 import { checkCopies, type Checked, type Expectation } from './check.js';
-import { hasSources, isQueue } from './config.js';
+import { hasSources, isInMemory, isQueue } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Entrances } from './entrances.js';
 import { excessIn, oversized } from './excess.js';
@@ -56,6 +56,8 @@ export interface Reading {
   /** The limits that its messages exceed without the markers, which may be too many for a moment. */
   readonly excess: readonly Obstacle[];
   readonly failures: readonly string[];
+  /** Whether the stream's info was compared with a copy. */
+  readonly hasInfo: boolean;
   /** When the last copy had been read, in milliseconds since 1970. */
   readonly endMs: number;
 }
@@ -63,6 +65,7 @@ export interface Reading {
 interface ReadOptions {
   /** True: a copy need not have more than it reports. */
   readonly mayLag?: boolean;
+  /** Default: the one that the stream still has from the faults. */
   readonly backlog?: Backlog | null;
 }
 
@@ -92,7 +95,7 @@ export class StreamCopies {
 
   async read(
     origin: Check | null,
-    { mayLag = false, backlog }: ReadOptions = {},
+    { mayLag = false, backlog = this.#stream.backlog }: ReadOptions = {},
   ): Promise<Reading> {
     const readMs = Date.now();
     const { copies, failures } = await this.#copies(mayLag);
@@ -120,7 +123,9 @@ export class StreamCopies {
     const miscounts = [
       ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, mayHoldMarkers)),
       ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
-      ...this.#unread().flatMap((copy) => backlog?.missingOn(copy, checked.removedMs) ?? []),
+      ...this.#unread().flatMap(
+        (copy) => backlog?.missingOn(copy, checked.removedMs, this.#wasErased(copy)) ?? [],
+      ),
       ...unevenMarkers(this.#stream, copies),
       ...(mayLag ? [] : this.#stream.places.beyond(last, this.#recovery.beganMs)),
       ...lookups.obstacles(checked.removedMs, isLeaders),
@@ -136,7 +141,8 @@ export class StreamCopies {
     ];
     const unmarked = copies.map((copy) => ({ ...copy, markers: new Map<number, string>() }));
     const excess = isCurrent ? this.#excessIn(unmarked, readMs) : [];
-    return { check, checked, copies, flaws, excess, failures, endMs: Date.now() };
+    const hasInfo = copies.some((copy) => 'toClients' in copy || 'wrongLast' in copy);
+    return { check, checked, copies, flaws, excess, failures, hasInfo, endMs: Date.now() };
   }
 
   /** Reads it before its origin is read, and while limits can hold it back. */
@@ -171,6 +177,12 @@ export class StreamCopies {
       .map(([server, before]) => {
         return { server, held: new Map(), upTo: 0, before, after: before, bytes: before.bytes };
       });
+  }
+
+  #wasErased({ server }: Copy): boolean {
+    return this.#options.disturbances
+      .exitsBetween(0, Infinity)
+      .some((exit) => exit.server === server && (exit.isWiped || isInMemory(this.#stream.config)));
   }
 
   #excessIn(copies: readonly ReportedCopy[], readMs: number): Obstacle[] {
@@ -262,9 +274,10 @@ export class StreamCopies {
   async #infoFrom(server: string): Promise<(StreamState & { bytes: number }) | null> {
     const { admin, monitor } = this.#options;
     const { name } = this.#stream;
-    if (this.#recovery.replicas.servers === null || monitor.leaderOf(name) !== server) return null;
+    if (this.#recovery.replicas.servers === null) return null;
     const info = await admin.streamInfo(name).catch(() => null);
-    if (info === null || (placementOf(info).leader ?? server) !== server) return null;
+    if (info === null || (placementOf(info).leader ?? monitor.leaderOf(name)) !== server)
+      return null;
     return { ...seenOf(info).state, bytes: numberOf(objectOf(info['state'])['bytes']) };
   }
 

@@ -36,7 +36,7 @@ import {
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
-import { DEPARTED, EMPTIED, LIFTED, SKIPPABLE } from './untested.js';
+import { BACKLOG, DEPARTED, DRAINING, EMPTIED, INFO, LIFTED, SKIPPABLE } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 const SHORT_AGE_MS = 60_000;
@@ -90,9 +90,26 @@ export class StreamJudge {
   /** @param nth  the reading that follows */
   async lift(nth: number): Promise<void> {
     this.#passed(this.#recovery.replicas.overwritten);
-    if (nth > 1 || new Room(this.stream).lifts === null) return;
+    if (nth > 1) return;
+    if (new Room(this.stream).lifts === null) return await this.#readLastValues();
     await this.#inspect();
     this.#isOpen &&= this.#passed(await this.#recovery.lift());
+  }
+
+  /** A replica that has missed the update of a key still has the right count, and the next message repairs it. */
+  async #readLastValues(): Promise<void> {
+    const { config, untested } = this.stream;
+    const { replicas } = this.#recovery;
+    if (
+      limitOf(config, 'max_msgs_per_subject') === Infinity ||
+      isQueue(config) ||
+      hasSources(config)
+    )
+      return;
+    this.#passed(await replicas.inspect());
+    const reading = replicas.servers && (await this.#confirmed(() => this.#copies.readEarly()));
+    if (reading?.failures.length !== 0) untested.push(SKIPPABLE.lastValues);
+    if (reading !== null) this.#earlier = findingsOf(reading);
   }
 
   /** An update can repair what the faults have damaged, so all that its limits allow comes before it. */
@@ -103,6 +120,7 @@ export class StreamJudge {
     this.#isOpen = this.#recovery.replicas.servers !== null;
     const read = (): Promise<Reading> => this.#copies.readEarly();
     const reading = await (this.#isOpen ? this.#confirmed(read) : read());
+    this.#endBacklogOfFaults(reading);
     const seen = seenIn(reading.copies, reading.checked, this.stream);
     this.#inspected = await this.#recovery.inspectConsumers(seen?.held ?? new Map());
     if (!this.#isOpen) return;
@@ -152,6 +170,15 @@ export class StreamJudge {
     this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
+  #endBacklogOfFaults({ checked }: Reading): void {
+    const { backlog, untested } = this.stream;
+    if (backlog === null) return;
+    untested.push(DRAINING);
+    if (!backlog.hasLasted(checked.removedMs)) untested.push(BACKLOG);
+    backlog.release();
+    this.stream.backlog = null;
+  }
+
   /** A replica of an interest stream stores nothing while it lacks the consumers, so they have to have passed a reading. */
   async #beginBacklog(): Promise<void> {
     if (!isQueue(this.stream.config) || this.#earlier.some(concernsConsumer)) return;
@@ -184,9 +211,10 @@ export class StreamJudge {
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
   async examine(origin: Check | null): Promise<Reading> {
     if (this.#isOpen) this.#passed(await this.#catchUp());
-    const backlog = this.#backlog;
+    const backlog = this.#backlog ?? this.stream.backlog;
     const reading = await this.#confirmed(() => this.#copies.read(origin, { backlog }));
-    if (backlog !== null) await this.#endBacklog(backlog, reading);
+    this.#endBacklogOfFaults(reading);
+    if (this.#backlog !== null) await this.#endBacklog(this.#backlog, reading);
     return reading;
   }
 
@@ -252,6 +280,7 @@ export class StreamJudge {
     if (this.stream.watch.hasFormerReplica) this.stream.untested.push(DEPARTED);
     if (seen !== null && !this.#owesSeries && !keepsAny(seen, this.stream))
       this.stream.untested.push(EMPTIED);
+    if (works && !this.#owesSeries && !reading.hasInfo) this.stream.untested.push(INFO);
     // No further reading follows, and one symptom must not hide another.
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));

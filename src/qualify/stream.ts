@@ -13,6 +13,7 @@ import { PATIENCE_MS, withRetries } from '../nats/jetstream/retry.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import type { Selection } from '../verify/selection.js';
 import { Alterations } from './alterations.js';
+import type { Backlog } from './backlog.js';
 import {
   factsOfConfig,
   forServer,
@@ -123,6 +124,8 @@ export class TestedStream {
   readonly untested: string[] = [];
   /** The requests that kept failing between two upgrades. */
   readonly mixedStalls: Obstacle[] = [];
+  /** What its workers keep through the faults, until its first reading. */
+  backlog: Backlog | null = null;
   /** Set once the servers have rejected an update that changes nothing. */
   selfRejection: Obstacle | null = null;
   /** The delete markers that were read, by sequence. */

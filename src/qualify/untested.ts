@@ -52,6 +52,9 @@ export const SEVERAL_BLOCKS = 'several storage blocks';
 export const LIFTED = 'the later checks within the limits';
 export const DEPARTED = 'the content of former replicas';
 export const EMPTIED = 'the counts and the gets';
+export const BACKLOG = 'a backlog through a fault';
+export const DRAINING = 'faults without a backlog';
+export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
@@ -68,6 +71,9 @@ const REMARKS = new Map([
   [MIXED_KINDS, ' (a workload did not draw them)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
+  [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
+  [DRAINING, ' (an even seed keeps none)'],
+  [INFO, ' (it gave no state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);
@@ -79,6 +85,7 @@ export const SKIPPABLE = {
   expiry: 'the expiry of the last messages',
   writes: 'writes during the faults',
   contentWithinLimits: 'the content within the limits',
+  lastValues: 'the last values of the load',
   removalsWithinLimits: 'the removals within the limits',
 } as const;
 /** Those, and the checks for which a run can have an excuse. */
@@ -88,6 +95,8 @@ const CHECKS: readonly string[] = [
   SKIPPED,
   REPEATED,
   MIXED_KINDS,
+  BACKLOG,
+  INFO,
 ];
 /** What clients do with some streams, and no run does. */
 const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> = {
@@ -95,7 +104,6 @@ const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> 
   watchers: ({ name }) => name.startsWith('KV_'),
   'direct publishes': (config) => hasSources(config) && isSet(config['subjects']),
   'reads and writes of objects': ({ name }) => name.startsWith('OBJ_'),
-  'a backlog through a fault': isQueue,
   schedules: (config) => config['allow_msg_schedules'] === true,
   'republished messages': (config) => config['republish'] !== undefined,
 };

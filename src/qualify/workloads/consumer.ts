@@ -196,10 +196,15 @@ export class TestedConsumer implements Client, Changeable {
 
   /** From now on its worker ignores these messages, as far as that holds up no others. */
   withhold(messages: () => readonly Published[]): void {
-    const limits = this.#changes.map((each) =>
-      limitOf({ ...this.answer, ...each }, 'max_ack_pending'),
+    this.#withheld = () => messages().slice(0, this.#withheldMax);
+  }
+
+  /** During the faults, its other mistakes need room too. */
+  get #withheldMax(): number {
+    const limit = minOf(
+      this.#changes.map((each) => limitOf({ ...this.answer, ...each }, 'max_ack_pending')),
     );
-    this.#withheld = () => messages().slice(0, minOf(limits) - 1);
+    return this.#context.disturbances.overMs > 0 ? limit - 1 : Math.floor(limit / 2);
   }
 
   /** Why its worker wants this delivery again. Undefined: it acknowledges it. */

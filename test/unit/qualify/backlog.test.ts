@@ -1,7 +1,9 @@
 /** What the workers of a queue withhold, and what its followers then have to report. */
 import { expect, it } from 'vitest';
-import { Backlog } from '../../../src/qualify/backlog.js';
+import { Backlog, keepsBacklog } from '../../../src/qualify/backlog.js';
+import { knownBugOf } from '../../../src/qualify/known.js';
 import type { Published } from '../../../src/qualify/ledger.js';
+import { planStreams } from '../../../src/qualify/plan.js';
 
 /** Sequences 1 to 10 come before the backlog, 11 to 20 are its sample, and 21 to 24 follow. */
 function backlogOf(...filters: ((seq: number) => boolean)[]) {
@@ -47,3 +49,43 @@ it.each([
   const found = backlogOf().backlog.missingOn({ server: 'n2', before }, removedMs);
   expect(found.map(({ amount }) => amount)).toEqual(amounts);
 });
+
+it('a backlog has lasted only if a message of its sample had to stay', () => {
+  const { backlog } = backlogOf(() => true);
+  const lastsWith = (kept: number) => backlog.hasLasted((seq) => (seq === kept ? Infinity : 0));
+  expect([13, 14, 21].map(lastsWith)).toEqual([true, false, false]);
+});
+
+it.each([
+  [{}, [], 1, true],
+  [{}, [], 2, false],
+  [{ retention: 'limits' }, [], 1, false],
+  [{ max_msgs: 5 }, [], 1, true],
+  [{ discard: 'new', max_msgs: 25 }, [], 1, true],
+  [{ discard: 'new', max_msgs: 24 }, [], 1, false],
+  [{}, [{ discard: 'new' }, { max_msgs: 5 }], 1, false],
+])(
+  'a queue with %j, the updates %j and seed %i keeps a backlog: %s',
+  (own, updates, seed, keeps) => {
+    const raw = {
+      version: 1,
+      name: 'a',
+      streams: [{ config: { name: 'Q', retention: 'workqueue', ...own } }],
+    };
+    const plan = planStreams({ raw, where: () => 'a' }, { readFile: () => '', canUpgrade: false });
+    expect(keepsBacklog(plan.streams[0]!, updates, seed)).toBe(keeps);
+  },
+);
+
+it.each([
+  ['interest stream, replicated', true, true],
+  ['interest stream, replicated', false, false],
+  ['work queue, replicated', true, false],
+])(
+  'a follower (%s, erased: %s) without its backlog is a known bug: %s',
+  (traits, wasErased, is) => {
+    const copy = { server: 'n2', before: { first: 25, last: 24, messages: 0 } };
+    const [found] = backlogOf().backlog.missingOn(copy, () => Infinity, wasErased);
+    expect(knownBugOf({ ...found!, traits, consumer: null }, '2.15.2') !== null).toBe(is);
+  },
+);

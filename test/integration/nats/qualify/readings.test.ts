@@ -1,4 +1,5 @@
 /** No step after the faults may hide what a reading has shown, or keep a later one from showing more. */
+import { once } from 'node:events';
 import { afterEach, expect, it, vi } from 'vitest';
 import { LockstepError } from '../../../../src/base/errors.js';
 import { numberOf, objectOf, type Json } from '../../../../src/base/json.js';
@@ -14,7 +15,13 @@ import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
 import { Room } from '../../../../src/qualify/room.js';
 import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
-import { EMPTIED, SEVERAL_BLOCKS } from '../../../../src/qualify/untested.js';
+import {
+  BACKLOG,
+  DRAINING,
+  EMPTIED,
+  INFO,
+  SEVERAL_BLOCKS,
+} from '../../../../src/qualify/untested.js';
 import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
 import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
@@ -404,6 +411,37 @@ onServers('the readings of a stream', () => {
     expect(summary.notTestedByStream['SERIAL']).toContain(EMPTIED);
   });
 
+  it('find that a queue has lost its first message at the end of the faults', async () => {
+    const streams = Object.entries({
+      PURGED: {},
+      LIFTED: { max_msg_size: 500 },
+      SOUND: {},
+      AGED: { max_age: 2e9 },
+    }).map(([name, limits]) => ({ config: { name, retention: 'interest', ...limits } }));
+    const lift: StreamJudge['lift'] = Reflect.get(StreamJudge.prototype, 'lift');
+    let admin: JetStreamAdmin;
+    vi.spyOn(StreamJudge.prototype, 'lift').mockImplementation(async function (
+      this: StreamJudge,
+      nth,
+    ) {
+      const { name } = this.stream;
+      if (nth === 1 && ['PURGED', 'LIFTED'].includes(name))
+        await admin.connection.request(`$JS.API.STREAM.PURGE.${name}`, '{"seq":2}', {
+          timeout: DRAINED_WITHIN_MS,
+        });
+      await lift.call(this, nth);
+    });
+    const { summary } = await runHarmed({ servers: 1, streams }, async (own, over) => {
+      admin = own;
+      await once(over, 'abort');
+    });
+    const lost = [{ symptom: 'lost', amount: 1 }];
+    expect(summary.streams.map(({ symptoms }) => symptoms)).toMatchObject([lost, lost, [], []]);
+    expect(summary.notTestedByStream['SOUND']).toContain(DRAINING);
+    expect(summary.notTestedByStream['SOUND']).not.toContain(BACKLOG);
+    expect(summary.notTestedByStream['AGED']).toContain(BACKLOG);
+  });
+
   it('keep the larger of what a queue holds beside its backlog and after it', async () => {
     const kept = (amount: number) => [
       { symptom: 'lingering', amount, parts: ['replicas'], text: `${amount} stay` } as const,
@@ -415,6 +453,50 @@ onServers('the readings of a stream', () => {
     const streams = [{ config: { name: 'JOBS', retention: 'workqueue' } }];
     const { summary } = await runHarmed({ servers: 1, streams });
     expect(summary.streams[0]!.symptoms).toMatchObject(kept(7));
+  });
+
+  it('show the last value of a key before it is replaced', async () => {
+    const read = vi.spyOn(StreamCopies.prototype, 'read');
+    const open: Recovery['open'] = Reflect.get(Recovery.prototype, 'open');
+    let readsBefore: number | undefined;
+    vi.spyOn(Recovery.prototype, 'open').mockImplementation(function (this: Recovery) {
+      readsBefore ??= read.mock.calls.length;
+      return open.call(this);
+    });
+    const config = { name: 'S', subjects: ['key'], max_msgs_per_subject: 1, num_replicas: 3 };
+    const { summary } = await runHarmed({ streams: [{ config }] });
+    expect([summary.verdict, readsBefore]).toEqual(['held', 1]);
+    expect(read.mock.settledResults[0]!.value).toMatchObject({ checked: { matched: 3 } });
+  });
+
+  it('check an info that names a follower as the leader, or say that they could not', async () => {
+    const real: JetStreamAdmin['streamInfo'] = Reflect.get(JetStreamAdmin.prototype, 'streamInfo');
+    vi.spyOn(JetStreamAdmin.prototype, 'streamInfo').mockImplementation(async function (
+      this: JetStreamAdmin,
+      ...given
+    ) {
+      const info = await real.apply(this, given);
+      const { leader, replicas } = objectOf(info['cluster']);
+      const [first, second] = replicas as Json[];
+      const cluster = { leader: first!['name'], replicas: [{ ...first, name: leader }, second] };
+      return { ...info, cluster, state: { ...objectOf(info['state']), bytes: 7 } };
+    });
+    const streams = [{ name: 'S' }, { name: 'JOBS', retention: 'workqueue' }].map((own) => ({
+      config: { ...own, num_replicas: 3 },
+    }));
+    const { summary } = await runHarmed({ streams });
+    expect(summary.streams[0]!.symptom).toBe('misreported');
+    expect(summary.notTestedByStream['S']).not.toContain(INFO);
+    expect(summary.notTestedByStream['JOBS']).toContain(INFO);
+  });
+
+  it('do not wait for the follower of a single replica', async () => {
+    const faults = [{ kill: 'follower', at: '1s' }];
+    const { summary } = await runHarmed({ streams: [{ config: { name: 'S' } }], faults });
+    expect(summary).toMatchObject({
+      verdict: 'uncovered',
+      faults: [{ reason: 'S has one replica, and so no follower' }],
+    });
   });
 
   it('follow a rejected update, unless its changes are to blame', async () => {
