@@ -117,11 +117,8 @@ export class Leftovers {
     // A copy that cannot be read must not hide what another has shown.
     for (const { server, held } of this.#seen.copies)
       counts.push((await this.#stillOn(server, this.#spentIn(held)).catch(() => [])).length);
-    return {
-      amount: sumOf(counts, (count) => count) || 1,
-      parts: ['time to live', SPENT],
-      amounts: { [SPENT]: maxOf([1, ...counts]) },
-    };
+    const amount = sumOf(counts, (count) => count) || 1;
+    return { amount, parts: ['time to live', SPENT], amounts: { [SPENT]: amount } };
   }
 
   /** @param seqs  in rising order */
@@ -139,13 +136,12 @@ export class Leftovers {
     const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
     const { held, removedMs } = this.#seen;
     const required = [...held.keys()].filter((each) => removedMs(each) === Infinity).length;
-    const reported = maxOf([
-      0,
-      ...[...monitor.copiesOf(name).values()].map((each) => each.messages),
-    ]);
-    // The later ones may be gone, which only its count shows.
+    // The later ones may be gone, which only the count of each replica shows.
     const later = this.#spent.length - this.#spent.indexOf(seq);
-    const amount = Math.max(1, Math.min(later, reported - required));
+    const amount =
+      sumOf([...monitor.copiesOf(name).values()], ({ messages }) =>
+        Math.max(0, Math.min(later, messages - required)),
+      ) || 1;
     return { symptom: 'lingering', amount, parts: [SPENT], text };
   }
 

@@ -35,20 +35,28 @@ it.each([
   const options = { admin, monitor, servers: SERVERS, read };
   expect(await new Leftovers(stream, { ...NOTHING, held, copies }, options).find()).toMatchObject({
     amount,
-    amounts: { 'spent messages': kept.length },
+    amounts: { 'spent messages': amount },
   });
 });
 
-it.each([1, 3])('of three spent messages it keeps %i, with the first', async (messages) => {
-  const { stream, admin, monitor } = await afterFaults({});
-  Object.assign(stream, { clients: [{ isSpent: () => true }] });
-  admin.firstStored = () => Promise.resolve(1);
-  monitor.copiesOf = () => new Map([['n1', { last: 3, messages }]]) as never;
-  const held = new Map([1, 2, 3].map((seq) => [seq, stream.ledger.add('S', 16, 0)]));
-  const options = { admin, monitor, servers: ['n1'], read: vi.fn() };
-  const found = await new Leftovers(stream, { ...NOTHING, held }, options).find();
-  expect(found?.amount).toBe(messages);
-});
+it.each([
+  [1, ['n1'], 1],
+  [3, ['n1'], 3],
+  [3, SERVERS, 9],
+])(
+  'of three spent messages it keeps %i on %j, with the first',
+  async (messages, servers, amount) => {
+    const { stream, admin, monitor } = await afterFaults({});
+    Object.assign(stream, { clients: [{ isSpent: () => true }] });
+    admin.firstStored = () => Promise.resolve(1);
+    monitor.copiesOf = () =>
+      new Map(servers.map((server) => [server, { last: 3, messages }])) as never;
+    const held = new Map([1, 2, 3].map((seq) => [seq, stream.ledger.add('S', 16, 0)]));
+    const options = { admin, monitor, servers, read: vi.fn() };
+    const found = await new Leftovers(stream, { ...NOTHING, held }, options).find();
+    expect(found?.amount).toBe(amount);
+  },
+);
 
 it('two replicas keep an expired marker, and the first one cannot be read', async () => {
   const { stream: origin } = await afterFaults({});

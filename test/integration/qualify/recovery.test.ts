@@ -1079,7 +1079,7 @@ it('a message that the leader keeps does not hide those that a follower keeps', 
   const [found] = await recovery.replicas.cleanUp({ ...NOTHING, held }, vi.fn());
   expect(found).toMatchObject({
     symptom: 'lingering',
-    amount: 9,
+    amount: 10,
     parts: ['spent messages', 'replicas'],
   });
 });
