@@ -266,8 +266,8 @@ export class ArmedFault {
     // A message that is held back would change the batch whose exchange is the point. But `recoverWithin` needs one.
     const keepsBatch =
       isOutsideHandlers(this.#point) && !this.isReached && this.#help.limitMs === 0;
-    if (watched.length === 0 || keepsBatch) return;
     const number = this.#target.parts.traffic.sentByTest;
+    if (watched.length === 0 || keepsBatch) return this.#trigger.noteSent(number);
     const { hold } = this.#point;
     const isHeld = hold !== 0 && (position === 'last' || number >= (hold ?? Infinity));
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
@@ -280,6 +280,7 @@ export class ArmedFault {
         destination,
       );
     }
+    this.#trigger.noteSent(number);
   }
 
   /** Keeps `nats.service()` from returning during a fault at this moment, so that all work follows it. */

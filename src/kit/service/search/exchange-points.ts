@@ -16,7 +16,7 @@ import {
   type Point,
   type PointFinder,
 } from './goal.js';
-import { idleBefore } from './idle-points.js';
+import { betweenMessages, idleBefore } from './idle-points.js';
 import {
   afterLastOpening,
   causesIn,
@@ -118,8 +118,24 @@ export const forOutages: PointFinder = ({ baseline }) =>
       ...idle.map((point) => ({ points: [{ ...point, dependency }] })),
       ...handlers.flatMap((own) => aroundResponses(own, use)),
     ];
-    return [...goals, ...afterLongQuiet(goals, baseline)];
+    return [...goals, ...afterLongQuiet(goals, baseline), ...withinUses(use, goals, baseline)];
   });
+
+/** Relays, timers and health checks hide which message has opened a connection, so these points go by the paths alone. */
+function withinUses(
+  { service, dependency, keepsConnections }: Use,
+  planned: readonly Goal[],
+  baseline: Baseline,
+): Goal[] {
+  const opensAny = service.exchanges.some(
+    (each) => each.dependency === dependency && each.previous === null,
+  );
+  const holds = planned.flatMap(({ points: [point] }) =>
+    point!.at === 'idle' ? (point!.hold ?? point!.nth! + 1) : [],
+  );
+  const points = keepsConnections && opensAny ? betweenMessages(service, baseline, holds) : [];
+  return points.map((point) => ({ points: [{ ...point, dependency }] }));
+}
 
 /** A test that needs a longer silence has work that begins late, and that may open a connection. */
 function afterLongQuiet(goals: readonly Goal[], { quietMs }: Baseline): Goal[] {
@@ -245,7 +261,7 @@ function usesIn(baseline: Baseline): Use[] {
         ofKinds: [
           ...ofKinds,
           ...opened,
-          ...(polls ? [] : paths).flatMap((each) => beforeLaterOpening(each, kept, where)),
+          ...paths.flatMap((each) => beforeLaterOpening(each, kept, late, where)),
         ],
         setsUpLast: setUps.includes(baseline.sentByTest),
         keepsConnections: [...exchanges, ...inTurn].some(({ previous }) => previous !== null),
@@ -323,20 +339,36 @@ function setUpPoints(
   return points.filter(({ at }) => at !== 'ready' || service === services.at(-1));
 }
 
-/** An outage before its message would fail the handler's earlier exchange, and end before this connection opens. */
+/**
+ * An outage before its message would fail the handler's earlier exchange, and end before this connection opens.
+ *
+ * @param polls  exchanges outside handlers. Others like them can shift a place.
+ */
 function beforeLaterOpening(
   { source, all, path }: Handler,
   kept: ReadonlySet<Exchange>,
+  polls: readonly Exchange[],
   where: Where,
 ): Goal[] {
-  const points = all.flatMap(({ nth, own }) =>
-    own.flatMap((each, at): Point[] =>
-      kept.has(each) && (own[at - 1]?.responseBytes ?? 0) > 0
-        ? [{ ...where, ...source, nth, exchange: at, begins: 'afterResponse' }]
-        : [],
-    ),
-  );
-  return points.slice(0, OUTAGES_MAX).map((point) => ({ points: [point], ...(path && { path }) }));
+  const goals = all
+    .filter(({ own }) => own.some((each) => kept.has(each)))
+    .flatMap(({ nth, own }) => {
+      const calls = shapesOf(own)
+        .map((shape, at) => ({ shape, exchange: own[at]! }))
+        .filter(({ shape }) => !polls.some((each) => fits(each, shape)));
+      return calls.slice(0, -1).flatMap(({ shape, exchange }, at): Goal[] => {
+        if (exchange.responseBytes === 0 || !kept.has(calls[at + 1]!.exchange)) return [];
+        const point = {
+          ...where,
+          ...source,
+          nth,
+          exchange: at + 1,
+          begins: 'afterResponse',
+        } as const;
+        return [{ points: [point], ...(polls.length > 0 && { shape }), ...(path && { path }) }];
+      });
+    });
+  return goals.slice(0, OUTAGES_MAX);
 }
 
 /**

@@ -1,13 +1,13 @@
 /** Which of the test's messages wait for a fault, so that work follows it. */
-import { maxOf, minOf } from '../../../base/collections.js';
+import { defined, maxOf, minOf } from '../../../base/collections.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
-import { isOutage, triggerOf } from './faults.js';
+import { FAULTS, isOutage, triggerOf } from './faults.js';
 import { isTriggeredBy } from './frame-points.js';
 import { deliveryKey, pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
-import { isAt, isDurableIn, sitesIn } from './sites.js';
+import { isAt, isDurableIn, sitesIn, type Source } from './sites.js';
 
 const AT_AN_INPUT: readonly FaultTrigger[] = ['receive', 'work', 'ack', 'term'];
 
@@ -77,6 +77,59 @@ export function inputsBefore(
     (step.sentAs ?? numberOf(step) ?? Math.ceil(((at + 1) * sends.length) / inputs.length)) <
     number;
   return inputs.slice(0, count).every(isSent) ? count : 0;
+}
+
+/**
+ * The number of the test's message that an idle point follows. Its count also takes in the values of a watch and
+ * the jobs that services make, and so can be reached too soon. 0: the count is enough.
+ */
+export function sentBeforeIdle(
+  point: FaultPoint,
+  { services, streams, sends }: Pick<Baseline, 'services' | 'streams' | 'sends'>,
+): number {
+  const { at, hold = 0 } = point;
+  const service = services.find(({ name }) => name === point.service);
+  if (at !== 'idle' || service === undefined) return 0;
+  const numbers = countedIn(service.steps, point, streams).map(numbersOf(services, sends));
+  if (!numbers.includes(undefined)) return 0;
+  return maxOf(numbers.map((number = 0) => (number < hold ? number : 0)));
+}
+
+/** Whether an outage passes over what a start reads, because the test sends its source a message afterwards. */
+export function waitsForReady(
+  point: FaultPoint,
+  { services, streams, sends }: Pick<Baseline, 'services' | 'streams' | 'sends'>,
+): boolean {
+  if (
+    !isOutage(point.fault) ||
+    point.exchange !== undefined ||
+    !['receive', 'work'].includes(triggerOf(point))
+  )
+    return false;
+  const numberOf = numbersOf(services, sends);
+  return services
+    .filter(({ name }) => name === (point.service ?? name))
+    .some(({ steps, sentBefore = 0 }) =>
+      countedIn(steps, point, streams).some((step) => (numberOf(step) ?? 0) > sentBefore),
+    );
+}
+
+function countedIn(
+  steps: readonly TimedStep[],
+  point: FaultPoint,
+  streams: Baseline['streams'],
+): TimedStep[] {
+  const source = countedSource(point);
+  return inputsIn(steps).filter((step) => isAt(source, step, isDurableIn(streams, step)));
+}
+
+/** What the trigger of a point counts. The stream of a step-down is only its target. */
+export function countedSource({ fault, stream, consumer, subject }: FaultPoint): Source {
+  return defined({
+    stream: FAULTS[fault].hits === 'leader' ? undefined : stream,
+    consumer,
+    subject,
+  });
 }
 
 /** The message on which the service works at a point. A publish may belong to any that is unfinished. */

@@ -64,8 +64,19 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
  * A path may keep a handle from its first message, which a new connection makes stale. The partition
  * during the work can come before that handle is made, so these points come between two messages.
  */
-export const withinPaths: Choice = (_early, service, baseline) => {
-  if (service.isUnconnected) return [];
+export const withinPaths: Choice = (_early, service, baseline) =>
+  service.isUnconnected ? [] : betweenMessages(service, baseline);
+
+/**
+ * After the first message of each kind and path, and before its last, for as many as a few points can.
+ *
+ * @param holds  the test's messages before which other points come
+ */
+export function betweenMessages(
+  service: KnownService,
+  baseline: Baseline,
+  holds: readonly number[] = [],
+): Point[] {
   const numberOf = numbersOf(baseline.services, baseline.sends);
   const spanOf = ({ steps }: { readonly steps: readonly Step[] }): Span => {
     const numbers = steps.flatMap((step) => numberOf(step) ?? []);
@@ -81,16 +92,17 @@ export const withinPaths: Choice = (_early, service, baseline) => {
   const end = minOf(lasts.filter((last) => last > 0));
   const spans = groups
     .map(spanOf)
-    .map(([first, last]): Span => [Math.max(first, service.sentBefore ?? 0), Math.min(last, end)]);
+    .map(([first, last]): Span => [Math.max(first, service.sentBefore ?? 0), Math.min(last, end)])
+    .filter(([first, last]) => !holds.some((hold) => hold > first && hold <= last));
   return cutsThrough(spans, WITHIN_PATHS_MAX).map((number) => ({
     service: service.name,
-    // One at `idle` would last only until its consumers expire.
+    // A partition at `idle` would last only until its consumers expire.
     at: 'test',
     nth: number + 1 - (service.sentBefore ?? 0),
     hold: number + 1,
     quiet: `${baseline.quietMs}ms`,
   }));
-};
+}
 
 /** The numbers of the messages after which a cut divides the most spans that are still whole. */
 function cutsThrough(spans: readonly Span[], countMax: number): number[] {

@@ -1,5 +1,4 @@
 /** Counts what the services do, until they reach the point of a fault. */
-import { defined } from '../../../base/collections.js';
 import { poll } from '../../../io/waits.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import type { Step } from '../proxy/traffic.js';
@@ -10,6 +9,7 @@ import { fits, type Shape } from './exchange-shapes.js';
 import { isAtRest, type FaultPoint, type FaultTrigger } from './fault-point.js';
 import { FAULTS, triggerOf } from './faults.js';
 import { isTriggeredBy } from './frame-points.js';
+import { countedSource, sentBeforeIdle, waitsForReady } from './holds.js';
 import { siblingsOf, type FaultTarget, type Hit } from './injection.js';
 import { detourRule } from './paths.js';
 import { isAt, strayRule, type Source } from './sites.js';
@@ -25,7 +25,7 @@ interface Setting {
   /** Of the point's exchange; null: its place alone finds it. */
   readonly shape: Shape | null;
   /** The trial without a fault; null: the count alone finds the point. */
-  readonly baseline: Pick<Baseline, 'services' | 'streams'> | null;
+  readonly baseline: Pick<Baseline, 'services' | 'streams' | 'sends'> | null;
   /** Whether the point's publish is recognised by its body. */
   readonly goesByBody?: boolean | undefined;
   /** Called once. At a frame or an exchange, that has not passed yet. */
@@ -50,6 +50,8 @@ export class Trigger {
   readonly #where: Source;
   readonly #isStray: (step: Step) => boolean;
   readonly #isAimed: PublishRule;
+  /** The number of the test's message that has to be sent first; 0: there is none, or it was sent. */
+  #awaited: number;
   #count = 0;
   /** The count at which the trigger came; null: it has not. */
   #dueAt: number | null = null;
@@ -70,14 +72,16 @@ export class Trigger {
     const part = point.begins === undefined ? withholds : 'response';
     this.#part =
       hits === 'dependency' && this.#isResting && point.exchange === undefined ? null : part;
-    const { stream, consumer, subject } = point;
-    this.#where = defined({ stream: hits === 'leader' ? undefined : stream, consumer, subject });
+    this.#where = countedSource(point);
     const isElsewhere = strayRule(this.#where, this.#knownSteps, setting.baseline?.streams ?? []);
     const counted = this.#knownSteps.filter((step) => isAt(this.#where, step, false));
     const isAtEnd = frame !== null && ['ack', 'reply'].includes(frame.at);
     const isDetour = detourRule(isAtEnd ? counted : [], point.nth ?? 1);
-    this.#isStray = (step) => isElsewhere(step) || isDetour(step);
+    const needsReady = setting.baseline !== null && waitsForReady(point, setting.baseline);
+    const isEarly = ({ service }: Step): boolean => needsReady && !traffic.readyMs.has(service);
+    this.#isStray = (step) => isElsewhere(step) || isDetour(step) || isEarly(step);
     this.#isAimed = publishRule(setting.goesByBody === true ? counted : [], point.nth ?? 1);
+    this.#awaited = setting.baseline === null ? 0 : sentBeforeIdle(point, setting.baseline);
     traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
     traffic.onWork = (step) => {
       if (this.kind === 'work') this.#onStep(step);
@@ -113,6 +117,10 @@ export class Trigger {
 
   noteWork(): void {
     this.#movedMs = Date.now();
+  }
+
+  noteSent(number: number): void {
+    if (number >= this.#awaited) this.#awaited = 0;
   }
 
   /** The test is about to send a message, or a service has become ready. */
@@ -178,7 +186,7 @@ export class Trigger {
     if (this.#isOver) return false;
     const isCounted = ++this.#count >= (this.#point.nth ?? 1);
     if (this.#dueAt !== null || !((step && this.#isAimed(step)) ?? isCounted)) return false;
-    if (step !== null && this.#isStray(step)) return false;
+    if (this.#awaited > 0 || (step !== null && this.#isStray(step))) return false;
     this.#dueAt = this.#count;
     return true;
   }

@@ -444,6 +444,24 @@ describe('a connection that opens late', () => {
     );
   });
 
+  it('also beside a write that follows the last message', () => {
+    const debounced = onConnection([[1_700, 900, 0]]);
+    expect(outagesOf([...from(0, 1), ...from(0, 9), ...debounced])).toContainEqual(
+      expect.objectContaining({ nth: 1, exchange: 1, begins: 'afterResponse' }),
+    );
+  });
+
+  it('meets an idle outage if a relay opens it for a later kind', () => {
+    const sends = MESSAGES.map((_, at) => (at === 4 || at === 6 ? 'in.b' : 'in.a'));
+    const steps = stepsOf(MESSAGES.map((each, at) => ({ ...each, subject: sends[at]! })));
+    const services = [{ name: 'shop', steps, exchanges: from(6, 1_000) }] as never;
+    const baseline = { ...baselineOf([]), services, sends, sentByTest: 8, quietMs: 2_000 };
+    const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+    expect(goals.at(-1)!.points).toEqual([
+      { service: 'shop', dependency: 'db', at: 'test', nth: 6, hold: 6, quiet: '2000ms' },
+    ]);
+  });
+
   it('meets an idle outage among short ones', () => {
     const short = from(0, 1).map((each) => ({ ...each, previous: null }));
     expect(outagesOf([...short, ...from(4, 9)])).toContainEqual(

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Exchange } from '../../../../../src/kit/service/outside/exchanges.js';
 import { Traffic, type Step } from '../../../../../src/kit/service/proxy/traffic.js';
 import type { KnownService } from '../../../../../src/kit/service/search/baseline.js';
@@ -44,7 +44,7 @@ function strike(point: FaultPoint, steps: readonly Step[], known: readonly Step[
     target,
     slowestHandlerMs: 0,
     shape: null,
-    baseline: known && { services, streams: STREAMS },
+    baseline: known && { services, streams: STREAMS, sends: [] },
     onHit: ({ step }) => struck.push(step),
   });
   for (const step of steps) traffic.pass(step, true);
@@ -132,3 +132,44 @@ it('a point at a usual reply passes over a rejection that has overtaken it', () 
   const { struck, point } = strike(planned, [rejected, served], [served, rejected]);
   expect([struck, point.nth]).toEqual([[served], 2]);
 });
+
+it('the values of a watch do not bring an idle point before the messages that it follows', async () => {
+  const values = [1, 2, 3].map((seq) => deliveryOf(seq, 'settings'));
+  const sent = [1, 2, 3].map((sentAs) => ({ ...deliveryOf(3 + sentAs), sentAs }));
+  const traffic = new Traffic();
+  const process = { inHand: { isEmpty: true } };
+  const services = [
+    { name: 'shop', proxies: { observer: { process } }, steps: [...values, ...sent] },
+  ];
+  const onHit = vi.fn();
+  const trigger = new Trigger(
+    { fault: 'sigterm', service: 'shop', at: 'idle', nth: 2, hold: 3 },
+    {
+      target: { parts: { traffic, signal: new AbortController().signal }, services } as never,
+      slowestHandlerMs: 0,
+      shape: null,
+      baseline: { services: services as never, streams: STREAMS, sends: ['in.a', 'in.a', 'in.a'] },
+      onHit,
+    },
+  );
+  for (const step of values) traffic.pass(step, true);
+  for (const step of sent.slice(0, 2)) {
+    trigger.noteSent(step.sentAs);
+    traffic.pass(step, true);
+  }
+  await vi.waitFor(() => expect(onHit).toHaveBeenCalledOnce(), 10_000);
+  expect(trigger.point.nth).toBe(5);
+});
+
+it.each([
+  [1, 0],
+  [0, 1],
+])(
+  'with %i later messages of the test, %i step-downs meet a service that is not ready',
+  (sentAs, count) => {
+    const value = deliveryOf(1, 'settings');
+    const known = [value, { ...deliveryOf(2), sentAs }];
+    const point = { fault: 'consumerStepDown', stream: 'IN', nth: 1 } as const;
+    expect(strike(point, [value], known).struck).toHaveLength(count);
+  },
+);
