@@ -91,7 +91,10 @@ export class StreamJudge {
   async lift(nth: number): Promise<void> {
     this.#passed(this.#recovery.replicas.overwritten);
     if (nth > 1) return;
-    if (new Room(this.stream).lifts === null) return await this.#readLastValues();
+    if (new Room(this.stream).lifts === null) {
+      await this.#readLastValues();
+      return;
+    }
     await this.#inspect();
     this.#isOpen &&= this.#passed(await this.#recovery.lift());
   }

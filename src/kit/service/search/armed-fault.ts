@@ -267,7 +267,10 @@ export class ArmedFault {
     const keepsBatch =
       isOutsideHandlers(this.#point) && !this.isReached && this.#help.limitMs === 0;
     const number = this.#target.parts.traffic.sentByTest;
-    if (watched.length === 0 || keepsBatch) return this.#trigger.noteSent(number);
+    if (watched.length === 0 || keepsBatch) {
+      this.#trigger.noteSent(number);
+      return;
+    }
     const { hold } = this.#point;
     const isHeld = hold !== 0 && (position === 'last' || number >= (hold ?? Infinity));
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
