@@ -2,7 +2,7 @@
  * The messages that the workers of a queue leave unacknowledged, through the faults or through a
  * reading. An empty queue has nothing to lose, and refutes no count and no read.
  */
-import { maxOf } from '../base/collections.js';
+import { maxOf, sumOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import type { Checked } from './check.js';
@@ -12,6 +12,7 @@ import { RECORD_BYTES_MAX } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import type { StreamPlan } from './plan.js';
 import type { Obstacle } from './symptoms.js';
+import { WAIT_NS_MAX } from './workloads/consumer-config.js';
 import type { TestedConsumer } from './workloads/consumer.js';
 
 /** For each worker. Those of the sample and of the later messages are together too few for a stall. */
@@ -19,11 +20,14 @@ const WITHHELD = 3;
 /** For each worker: the messages for which a queue needs room, so that its backlog does not block the load. */
 const ROOM_MIN = 25;
 
+/** Longer than an ack wait and the next report. */
+const STILL_MS = WAIT_NS_MAX / 1e6 + 1_000;
+
 export const STARTED_EMPTY = 'started empty, and lacks';
 
 interface Queue {
   readonly ledger: Pick<Ledger, 'messages'>;
-  readonly consumers: readonly Pick<TestedConsumer, 'selects' | 'withhold'>[];
+  readonly consumers: readonly Pick<TestedConsumer, 'selects' | 'withhold' | 'confirmed'>[];
 }
 
 interface Share {
@@ -59,6 +63,8 @@ export class Backlog {
   readonly #from: number;
   #to = Infinity;
   #next: number;
+  /** The messages that the workers had finished when they stood still; null: that was not awaited. */
+  #finishedAtRest: number | null = null;
 
   /** Begins with a sample, of which the workers keep different messages. */
   constructor({ ledger, consumers }: Queue) {
@@ -93,9 +99,25 @@ export class Backlog {
     for (const { consumer } of this.#shares) consumer.withhold(() => []);
   }
 
-  /** Whether a message of its sample has had to stay all the time. */
-  hasLasted(removedMs: Checked['removedMs']): boolean {
-    return this.#dealt().some(({ ofSample }) => dueOf(ofSample, removedMs).length > 0);
+  /** In the count of a follower, other messages can stand in for a lost one. Each round finishes some, so it ends. */
+  async untilStill(passes: (ms: number) => Promise<boolean>): Promise<void> {
+    do this.#finishedAtRest = this.#finished;
+    while ((await passes(STILL_MS)) && !this.#isStill);
+  }
+
+  get #finished(): number {
+    return sumOf(this.#shares, ({ consumer }) => consumer.confirmed);
+  }
+
+  get #isStill(): boolean {
+    return this.#finishedAtRest === null || this.#finishedAtRest === this.#finished;
+  }
+
+  /** Whether a message of its sample has had to stay all the time, and no work has hidden its loss. */
+  wasTested(removedMs: Checked['removedMs']): boolean {
+    return (
+      this.#isStill && this.#dealt().some(({ ofSample }) => dueOf(ofSample, removedMs).length > 0)
+    );
   }
 
   /** What a follower lacks by its report, since it cannot be read. */

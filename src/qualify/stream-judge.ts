@@ -121,6 +121,7 @@ export class StreamJudge {
     untested.push(LIFTED);
     this.#passed(await this.#recovery.replicas.inspect());
     this.#isOpen = this.#recovery.replicas.servers !== null;
+    await this.#untilOnlyBacklog();
     const read = (): Promise<Reading> => this.#copies.readEarly();
     const reading = await (this.#isOpen ? this.#confirmed(read) : read());
     this.#endBacklogOfFaults(reading);
@@ -173,11 +174,16 @@ export class StreamJudge {
     this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
+  async #untilOnlyBacklog(): Promise<void> {
+    const { length } = this.#recovery.replicas.servers ?? [];
+    if (length > 1) await this.stream.backlog?.untilStill((ms) => passes(ms, this.#options.signal));
+  }
+
   #endBacklogOfFaults({ checked }: Reading): void {
     const { backlog, untested } = this.stream;
     if (backlog === null) return;
     untested.push(DRAINING);
-    if (!backlog.hasLasted(checked.removedMs)) untested.push(BACKLOG);
+    if (!backlog.wasTested(checked.removedMs)) untested.push(BACKLOG);
     backlog.release();
     this.stream.backlog = null;
   }
@@ -214,6 +220,7 @@ export class StreamJudge {
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
   async examine(origin: Check | null): Promise<Reading> {
     if (this.#isOpen) this.#passed(await this.#catchUp());
+    await this.#untilOnlyBacklog();
     const backlog = this.#backlog ?? this.stream.backlog;
     const reading = await this.#confirmed(() => this.#copies.read(origin, { backlog }));
     this.#endBacklogOfFaults(reading);

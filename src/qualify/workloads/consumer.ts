@@ -180,8 +180,11 @@ export class TestedConsumer implements Client, Changeable {
       });
     const isFirst = this.#deliveries.add(message, delivery, Date.now());
     const mistake = this.#mistakeWith(message, isFirst);
-    const note = (cause: Cause, hasFailed: boolean): void =>
-      void this.redeliveries[cause].push({ seq: delivery.seq, atMs: Date.now(), hasFailed });
+    const note = (cause: Cause, hasFailed: boolean): void => {
+      // A backlog that keeps coming must not hide a stall of all other messages.
+      if (!this.#withheld().includes(message))
+        this.redeliveries[cause].push({ seq: delivery.seq, atMs: Date.now(), hasFailed });
+    };
     if (!isFirst) note(this.#refused.delete(message) ? 'a nak' : 'the ack wait', false);
     if (mistake !== undefined && this.#left(message) > 0) note(mistake, true);
     if (mistake === 'the ack wait')

@@ -596,6 +596,18 @@ it.each([
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
+it('the redeliveries of a backlog are no progress of other messages', async () => {
+  const { stream } = await afterFaults({});
+  const [worker, message] = [stream.consumers[0]!, stream.ledger.add('S', 16, 0)];
+  const data = stream.ledger.payloadOf(message);
+  const fields = { subject: 'S', data, headers: undefined, seq: 1, timestamp: 0n, pulledMs: 0 };
+  const ack = vi.fn();
+  worker.withhold(() => [message]);
+  for (const deliverySeq of [1, 2]) worker.take({ ...fields, deliverySeq, ack, nak: vi.fn() });
+  expect(ack).not.toHaveBeenCalled();
+  expect(worker.redeliveries['the ack wait']).toEqual([]);
+});
+
 it('a stream without limits is asked for a message that no acknowledgement names', async () => {
   const { stream, monitor, admin } = await afterFaults({});
   const copy = { ...monitor.copiesOf('S').get('n1')!, first: 1, last: 1 };

@@ -13,6 +13,7 @@ function backlogOf(...filters: ((seq: number) => boolean)[]) {
   };
   const lists: (() => readonly Published[])[] = [];
   const consumers = filters.map((filter, at) => ({
+    confirmed: 0,
     selects: ({ seq }: Published) => filter(seq!),
     withhold: (list: () => readonly Published[]) => void (lists[at] = list),
   }));
@@ -21,7 +22,7 @@ function backlogOf(...filters: ((seq: number) => boolean)[]) {
   publishUpTo(20);
   backlog.endSample();
   publishUpTo(24);
-  return { backlog, withheld: () => lists.map((list) => list().map(({ seq }) => seq)) };
+  return { backlog, consumers, withheld: () => lists.map((list) => list().map(({ seq }) => seq)) };
 }
 
 it('workers withhold different messages of their own, until the release', () => {
@@ -52,7 +53,7 @@ it.each([
 
 it('a backlog has lasted only if a message of its sample had to stay', () => {
   const { backlog } = backlogOf(() => true);
-  const lastsWith = (kept: number) => backlog.hasLasted((seq) => (seq === kept ? Infinity : 0));
+  const lastsWith = (kept: number) => backlog.wasTested((seq) => (seq === kept ? Infinity : 0));
   expect([13, 14, 21].map(lastsWith)).toEqual([true, false, false]);
 });
 
@@ -89,3 +90,15 @@ it.each([
     expect(knownBugOf({ ...found!, traits, consumer: null }, '2.15.2') !== null).toBe(is);
   },
 );
+
+it('the followers are counted when the worker has finished all else, and only then', async () => {
+  const { backlog, consumers } = backlogOf(() => true);
+  const worker = consumers[0]!;
+  await backlog.untilStill(() => {
+    worker.confirmed = Math.min(3, worker.confirmed + 1);
+    return Promise.resolve(true);
+  });
+  expect([worker.confirmed, backlog.wasTested(() => Infinity)]).toEqual([3, true]);
+  worker.confirmed++;
+  expect(backlog.wasTested(() => Infinity)).toBe(false);
+});
