@@ -121,6 +121,7 @@ export class NatsFixture implements AsyncDisposable {
         const number = ++traffic.sentByTest;
         if (number <= STEPS_MAX) traffic.sends.push(subject);
         if (position === 'single') traffic.sentSingly++;
+        if (position === 'last' && number <= STEPS_MAX) traffic.listEnds.add(number);
         await this.#armed?.beforeSend(position, stream === undefined ? null : { stream, subject });
         return number;
       },

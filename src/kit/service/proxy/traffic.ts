@@ -133,6 +133,8 @@ export class Traffic {
   sentSingly = 0;
   /** The subjects of the first of them. */
   readonly sends: string[] = [];
+  /** The numbers of those that ended a list. */
+  readonly listEnds = new Set<number>();
   /** By label: the `sentAs` of the steps about a stored message. */
   readonly sentAs = new Map<string, number>();
   /** The names of the consumers that delivered in the trial without a fault; null: there was none before. */

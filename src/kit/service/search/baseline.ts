@@ -69,6 +69,8 @@ export interface Baseline {
   readonly sentSingly: number;
   /** The subjects of the first of those. */
   readonly sends: readonly string[];
+  /** The numbers of those that ended a list. No fault lets one of them through. */
+  readonly listEnds?: ReadonlySet<number>;
   /** The longest time from the delivery of a message, or the end of the one before, to its end. */
   readonly slowestHandlerMs: number;
   /** After this silence the test takes a service for done. */
@@ -161,12 +163,12 @@ export async function observeBaseline(
       advisories: [...new Set(patterns.filter(isAdvisory))],
     };
   });
-  const { sentByTest, sentSingly, sends, isOpaque, steps } = traffic;
+  const { sentByTest, sentSingly, sends, listEnds, isOpaque, steps } = traffic;
   const handlersMs = steps.map(({ handling, atMs }) =>
     handling === undefined ? 0 : (handling.workMs ?? atMs - handling.receivedMs),
   );
   return {
-    ...{ services, sentByTest, sentSingly, sends, elapsedMs, isOpaque },
+    ...{ services, sentByTest, sentSingly, sends, listEnds, elapsedMs, isOpaque },
     quietMs: traffic.quietMs ?? QUIET_MS,
     heartbeats: [...traffic.heartbeats],
     paced: null,

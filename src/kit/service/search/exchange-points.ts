@@ -16,13 +16,14 @@ import {
   type Point,
   type PointFinder,
 } from './goal.js';
-import { betweenMessages, idleBefore } from './idle-points.js';
+import { betweenMessages, idleBefore, idleBeforeEach, nextNumbers } from './idle-points.js';
 import {
   afterLastOpening,
   causesIn,
   idleCloses,
   keptOpenings,
   leavesClosesOut,
+  outageWithoutWork,
 } from './kept-connections.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { allPathsOf, deliveryKey } from './paths.js';
@@ -43,6 +44,8 @@ interface Use {
   readonly dependency: string;
   /** For each path of each kind of message that needs it, in the order of the exchanges. */
   readonly handlers: readonly (readonly Goal[])[];
+  /** The names of those paths. */
+  readonly needing: readonly string[];
   readonly background: readonly Goal[];
   /** At an exchange while other messages wait. */
   readonly unpaced: readonly Goal[];
@@ -118,23 +121,32 @@ export const forOutages: PointFinder = ({ baseline }) =>
       ...idle.map((point) => ({ points: [{ ...point, dependency }] })),
       ...handlers.flatMap((own) => aroundResponses(own, use)),
     ];
-    return [...goals, ...afterLongQuiet(goals, baseline), ...withinUses(use, goals, baseline)];
+    return [...goals, ...afterLongQuiet(goals, baseline), ...alongPaths(use, goals, baseline)];
   });
 
-/** Relays, timers and health checks hide which message has opened a connection, so these points go by the paths alone. */
-function withinUses(
-  { service, dependency, keepsConnections }: Use,
-  planned: readonly Goal[],
-  baseline: Baseline,
-): Goal[] {
+/**
+ * Relays, timers and health checks hide which message has opened a connection, so these points go by the paths
+ * alone. An outage at an exchange only closes a connection, so a message of each path also arrives during one.
+ */
+function alongPaths(use: Use, planned: readonly Goal[], baseline: Baseline): Goal[] {
+  const { service, dependency, keepsConnections, needing } = use;
+  const idle = planned.flatMap(({ points }) => points).filter(({ at }) => at === 'idle');
+  const paths = allPathsOf(service, baseline);
+  const refused = idleBeforeEach(
+    paths.map((path) => (needing.includes(path.of) ? path : { steps: [] })),
+    service,
+    idle,
+    baseline,
+  );
   const opensAny = service.exchanges.some(
     (each) => each.dependency === dependency && each.previous === null,
   );
-  const holds = planned.flatMap(({ points: [point] }) =>
-    point!.at === 'idle' ? (point!.hold ?? point!.nth! + 1) : [],
-  );
-  const points = keepsConnections && opensAny ? betweenMessages(service, baseline, holds) : [];
-  return points.map((point) => ({ points: [{ ...point, dependency }] }));
+  const holds = nextNumbers(idle, service, baseline);
+  const between = keepsConnections && opensAny ? betweenMessages(service, baseline, holds) : [];
+  const unmet = keepsConnections ? outageWithoutWork(service, baseline) : [];
+  return [...refused, ...unmet, ...between].map((point) => ({
+    points: [{ ...point, dependency }],
+  }));
 }
 
 /** A test that needs a longer silence has work that begins late, and that may open a connection. */
@@ -213,6 +225,7 @@ function usesIn(baseline: Baseline): Use[] {
       const paths = allPathsOf(paced, baseline).map((path) => ({
         ...handlerAt(path),
         ...path.aim,
+        of: path.of,
       }));
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
       const late = inTurn.filter(({ atMs }) => atMs > lastMs).slice(0, SAMPLE.exchanges);
@@ -256,6 +269,7 @@ function usesIn(baseline: Baseline): Use[] {
         service,
         dependency,
         handlers,
+        needing: paths.filter(needsAny).map(({ of }) => of),
         background,
         ...loaded,
         ofKinds: [

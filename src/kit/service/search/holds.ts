@@ -80,8 +80,8 @@ export function inputsBefore(
 }
 
 /**
- * The number of the test's message that an idle point follows. Its count also takes in the values of a watch and
- * the jobs that services make, and so can be reached too soon. 0: the count is enough.
+ * The number of the test's message that an idle point follows. Its count also takes in the values of a watch, the
+ * jobs that services make and the copies for other consumers, and so can be reached too soon. 0: there is none.
  */
 export function sentBeforeIdle(
   point: FaultPoint,
@@ -91,7 +91,6 @@ export function sentBeforeIdle(
   const service = services.find(({ name }) => name === point.service);
   if (at !== 'idle' || service === undefined) return 0;
   const numbers = countedIn(service.steps, point, streams).map(numbersOf(services, sends));
-  if (!numbers.includes(undefined)) return 0;
   return maxOf(numbers.map((number = 0) => (number < hold ? number : 0)));
 }
 

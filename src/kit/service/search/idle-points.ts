@@ -292,6 +292,28 @@ export function alsoAfterEachConsumer(find: PointFinder): PointFinder {
   };
 }
 
+/** The test's messages that follow these idle points. Behind a filter, a count takes more messages than it says. */
+export function nextNumbers(
+  points: readonly Point[],
+  { name, steps }: KnownService,
+  baseline: Baseline,
+): number[] {
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  return points
+    .filter(({ service }) => service === name)
+    .map(
+      ({ nth = 1, hold }) =>
+        hold ??
+        1 +
+          maxOf([
+            nth,
+            ...inputsIn(steps)
+              .slice(0, nth)
+              .map((step) => numberOf(step) ?? 0),
+          ]),
+    );
+}
+
 /** If there are several groups of messages: a point before one of each, unless a planned point has that. */
 export function idleBeforeEach(
   groups: readonly { readonly steps: readonly Step[] }[],
@@ -300,19 +322,20 @@ export function idleBeforeEach(
   baseline: Baseline,
 ): Point[] {
   const numberOf = numbersOf(baseline.services, baseline.sends);
-  const next = planned.flatMap(({ service: name, nth = 1, hold = nth + 1 }) =>
-    name === service.name ? hold : [],
-  );
+  const next = nextNumbers(planned, service, baseline);
   const unusual = unusualNumbers(baseline);
-  const isSpare = (number: number): boolean => number > 1 && number < baseline.sentByTest;
+  const isInner = (number: number): boolean => number > 1 && number < baseline.sentByTest;
+  const isSpare = (number: number): boolean =>
+    isInner(number) && baseline.listEnds?.has(number) !== true;
   return (groups.length > 1 ? groups : [])
     .flatMap(({ steps }) => {
       const all = steps.flatMap((step) => numberOf(step) ?? []);
       const usual = all.filter((number) => !unusual.has(number));
-      const numbers = usual.some(isSpare) ? usual : all;
+      const telling = usual.some(isInner) ? usual : all;
+      const numbers = telling.some(isSpare) ? telling.filter(isSpare) : telling;
       return numbers.some((number) => next.includes(number))
         ? []
-        : (numbers.findLast(isSpare) ?? []);
+        : (numbers.findLast(isInner) ?? []);
     })
     .map((number) => idleBefore(number, service, baseline))
     .filter(({ at }) => at === 'idle');

@@ -22,6 +22,15 @@ export function idleCloses(service: KnownService, baseline: Baseline): Point[] {
   });
 }
 
+/** The error of a message can restart a client that has given up. The test's last one waits until an outage is over. */
+export function outageWithoutWork(
+  { name: service, sentBefore = 0 }: KnownService,
+  { sentByTest: hold, quietMs }: Baseline,
+): Point[] {
+  const nth = hold - sentBefore;
+  return nth > 0 ? [{ service, at: 'test', nth, hold, quiet: `${quietMs}ms` }] : [];
+}
+
 /** Whether no close comes before some of the test's messages, or the service gets its work in another way. */
 export function leavesClosesOut(
   { sentBefore = 0 }: KnownService,

@@ -11,6 +11,7 @@ import {
 } from '../../../../../src/kit/service/search/exchange-points.js';
 import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
 import type { Goal, Point } from '../../../../../src/kit/service/search/goal.js';
+import { nextNumbers } from '../../../../../src/kit/service/search/idle-points.js';
 import {
   idleCloses,
   leavesClosesOut,
@@ -256,6 +257,7 @@ describe('outages of a service with two kinds of message', () => {
     expect(pointsOf().slice(1)).toMatchObject([
       { subject: 'in.order', nth: 2, exchange: 1, hold: 8 },
       { subject: 'in.order', at: 'idle', nth: 1, hold: 6 },
+      { at: 'test', nth: 8, hold: 8 },
     ]);
   });
 
@@ -428,6 +430,29 @@ it.each([
   });
 });
 
+it.each([
+  [[], 7],
+  [[7], 5],
+])('a later kind arrives during an outage, where lists end at %j', (ends, hold) => {
+  const sends = MESSAGES.map((_, at) => (at === 4 || at === 6 ? 'in.b' : 'in.a'));
+  const steps = stepsOf(MESSAGES.map((each, at) => ({ ...each, subject: sends[at]! })));
+  const exchanges = onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 20, 0]));
+  const services = [{ name: 'shop', steps, exchanges }] as never;
+  const baseline = { ...baselineOf([]), services, sends, sentByTest: 8, listEnds: new Set(ends) };
+  const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  expect(goals.flatMap(({ points }) => points)).toContainEqual(
+    expect.objectContaining({ at: 'idle', nth: hold - 1, hold }),
+  );
+});
+
+it('behind a filter, the third message of a service is a later one of the test', () => {
+  const baseline = {
+    ...baselineOf([]),
+    sends: ['in.a', 'other', ...MESSAGES.slice(1).map(() => 'in.a')],
+  };
+  expect(nextNumbers([{ service: 'shop', nth: 3 }], baseline.services[0]!, baseline)).toEqual([5]);
+});
+
 describe('a connection that opens late', () => {
   const from = (first: number, lagMs: number): Exchange[] =>
     onConnection(MESSAGES.slice(first).map(({ beganMs }) => [beganMs + lagMs, 20, 0]));
@@ -470,8 +495,8 @@ describe('a connection that opens late', () => {
   });
 
   it.each([
-    [300, []],
-    [2_000, ['2000ms']],
+    [300, ['300ms']],
+    [2_000, ['2000ms', '2000ms']],
   ])('gets the quiet of the test: %i', (quietMs, added) => {
     expect(outagesOf(from(0, 1), quietMs).flatMap(({ quiet }) => quiet ?? [])).toEqual(added);
   });
