@@ -155,12 +155,24 @@ onServers('the search outside NATS', () => {
         [1, 2, 3],
       ];
       expect(places).toEqual(
-        [all, all, all, 'ready', 'idle', IDS.map(() => 'test'), all, followed, followed, 'idle']
+        [
+          all,
+          all,
+          all,
+          'ready',
+          'idle',
+          IDS.map(() => 'test'),
+          all,
+          followed,
+          followed,
+          'idle',
+          'test',
+        ]
           .flat()
           .map((place) => `${place} passed`),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 29: /.test(line))).toHaveLength(29);
+      expect(progress.filter((line) => /^\d+ of 30: /.test(line))).toHaveLength(30);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 
