@@ -120,6 +120,11 @@ export class Backlog {
     );
   }
 
+  /** Whether a follower reports more than has to stay, so that its count proves nothing. */
+  isHiddenOn({ before }: Pick<ReportedCopy, 'before'>, removedMs: Checked['removedMs']): boolean {
+    return before.messages > dueOf(this.#ledger.messages, removedMs).length;
+  }
+
   /** What a follower lacks by its report, since it cannot be read. */
   missingOn(
     { server, before }: Pick<ReportedCopy, 'server' | 'before'>,

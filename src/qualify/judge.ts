@@ -130,7 +130,8 @@ async function judgeAggregate(
     ({ result, isSound }) => !isSound && stream.origins.some(({ name }) => name === result.name),
   );
   if (failed !== undefined) return judge.unjudged(failed.result.name);
-  await judge.lift(1);
+  await judge.inspect(1);
+  await judge.lift();
   return await judge.judge(await judge.examine(null));
 }
 
@@ -175,8 +176,10 @@ function hasExpired(stream: TestedStream, { symptom, servers, matched }: StreamR
 /** @param judges  those of an origin and of its mirrors */
 async function judgeOnce(judges: readonly StreamJudge[], nth: number): Promise<Judgement[]> {
   const [origin, mirrors] = [judges[0]!, judges.slice(1)];
+  // A new message of the origin can repair its mirrors.
+  await Promise.all(judges.map((judge) => judge.inspect(nth)));
   // The last messages have to arrive after no limit refuses them.
-  await Promise.all(judges.map((judge) => judge.lift(nth)));
+  await Promise.all(judges.map((judge) => judge.lift()));
   await origin.publish(nth);
   const reading = await origin.examine(null);
   const own = await origin.judge(reading);

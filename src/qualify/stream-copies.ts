@@ -122,8 +122,8 @@ export class StreamCopies {
     const weights = weightsIn(this.#stream);
     const miscounts = [
       ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, mayHoldMarkers)),
-      ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
-      ...this.#unread().flatMap(
+      ...[...copies, ...this.unread()].flatMap((copy) => misweighed(copy, weights)),
+      ...this.unread().flatMap(
         (copy) => backlog?.missingOn(copy, checked.removedMs, this.#wasErased(copy)) ?? [],
       ),
       ...unevenMarkers(this.#stream, copies),
@@ -170,7 +170,7 @@ export class StreamCopies {
   }
 
   /** What the followers of a queue report. */
-  #unread(): ReportedCopy[] {
+  unread(): ReportedCopy[] {
     const [servers, read] = [this.#recovery.replicas.servers ?? [], this.toRead()];
     return [...this.#options.monitor.copiesOf(this.#stream.name)]
       .filter(([server]) => servers.includes(server) && !read.includes(server))

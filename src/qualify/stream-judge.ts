@@ -36,7 +36,16 @@ import {
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
-import { BACKLOG, DEPARTED, DRAINING, EMPTIED, INFO, LIFTED, SKIPPABLE } from './untested.js';
+import {
+  BACKLOG,
+  DEPARTED,
+  DRAINING,
+  EMPTIED,
+  FOLLOWERS_BACKLOG,
+  INFO,
+  LIFTED,
+  SKIPPABLE,
+} from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 const SHORT_AGE_MS = 60_000;
@@ -65,6 +74,8 @@ export class StreamJudge {
   #earlier: readonly Reason[];
   /** The stalls that an earlier reading has found. */
   readonly #stalls: readonly SymptomResult[];
+  /** It has limits that the later checks would reach. */
+  #hasLifts = false;
   /** Each workload has been asked for a step. */
   #hasStepped = false;
   /** What its consumers showed before its limits were lifted. */
@@ -87,16 +98,19 @@ export class StreamJudge {
     this.#doubts = new Doubts(stream, options);
   }
 
-  /** @param nth  the reading that follows */
-  async lift(nth: number): Promise<void> {
+  /** What it shows without a new message. @param nth  the reading that follows */
+  async inspect(nth: number): Promise<void> {
     this.#passed(this.#recovery.replicas.overwritten);
     if (nth > 1) return;
-    if (new Room(this.stream).lifts === null) {
-      await this.#readLastValues();
-      return;
-    }
-    await this.#inspect();
-    this.#isOpen &&= this.#passed(await this.#recovery.lift());
+    this.#hasLifts = new Room(this.stream).lifts !== null;
+    await (this.#hasLifts ? this.#inspectWithinLimits() : this.#readLastValues());
+  }
+
+  /** An update can repair what the faults have damaged, so all that its limits allow comes before it. */
+  async lift(): Promise<void> {
+    if (!this.#hasLifts || !this.#isOpen) return;
+    await this.#writeWithinLimits();
+    this.#isOpen = this.#passed(await this.#recovery.lift());
   }
 
   /** A replica that has missed the update of a key still has the right count, and the next message repairs it. */
@@ -115,9 +129,8 @@ export class StreamJudge {
     if (reading !== null) this.#earlier = findingsOf(reading);
   }
 
-  /** An update can repair what the faults have damaged, so all that its limits allow comes before it. */
-  async #inspect(): Promise<void> {
-    const { workloads, untested } = this.stream;
+  async #inspectWithinLimits(): Promise<void> {
+    const { untested } = this.stream;
     untested.push(LIFTED);
     this.#passed(await this.#recovery.replicas.inspect());
     this.#isOpen = this.#recovery.replicas.servers !== null;
@@ -134,6 +147,10 @@ export class StreamJudge {
     this.#earlier = findingsOf({ ...reading, flaws });
     if (reading.failures.length > 0) untested.push(SKIPPABLE.contentWithinLimits);
     if (seen !== null && !mayBeStuck) await this.#cleanUp(seen);
+  }
+
+  async #writeWithinLimits(): Promise<void> {
+    const { workloads, untested } = this.stream;
     const writers = [...workloads].flatMap(([name, each]) => (name === 'lifecycle' ? [] : each));
     if (await this.#recovery.hasRoomForSteps()) {
       await this.#step();
@@ -184,6 +201,8 @@ export class StreamJudge {
     if (backlog === null) return;
     untested.push(DRAINING);
     if (!backlog.wasTested(checked.removedMs)) untested.push(BACKLOG);
+    else if (this.#copies.unread().some((copy) => backlog.isHiddenOn(copy, checked.removedMs)))
+      untested.push(FOLLOWERS_BACKLOG);
     backlog.release();
     this.stream.backlog = null;
   }

@@ -53,6 +53,7 @@ export const LIFTED = 'the later checks within the limits';
 export const DEPARTED = 'the content of former replicas';
 export const EMPTIED = 'the counts and the gets';
 export const BACKLOG = 'a backlog through a fault';
+export const FOLLOWERS_BACKLOG = "the followers' backlog";
 export const DRAINING = 'faults without a backlog';
 export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
@@ -72,6 +73,7 @@ const REMARKS = new Map([
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
+  [FOLLOWERS_BACKLOG, ' (their counts included other messages)'],
   [DRAINING, ' (an even seed keeps none)'],
   [INFO, ' (it gave no state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
@@ -96,6 +98,7 @@ const CHECKS: readonly string[] = [
   REPEATED,
   MIXED_KINDS,
   BACKLOG,
+  FOLLOWERS_BACKLOG,
   INFO,
 ];
 /** What clients do with some streams, and no run does. */

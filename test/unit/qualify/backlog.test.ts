@@ -102,3 +102,12 @@ it('the followers are counted when the worker has finished all else, and only th
   worker.confirmed++;
   expect(backlog.wasTested(() => Infinity)).toBe(false);
 });
+
+it.each([
+  [3, false],
+  [4, true],
+])('three messages have to stay, and a count of %i can hide a loss: %s', (messages, hides) => {
+  const removedMs = (seq: number): number => ([11, 12, 21].includes(seq) ? Infinity : 0);
+  const before = { first: 11, last: 24, messages };
+  expect(backlogOf().backlog.isHiddenOn({ before }, removedMs)).toBe(hides);
+});

@@ -418,9 +418,9 @@ onServers('the readings of a stream', () => {
       SOUND: {},
       AGED: { max_age: 2e9 },
     }).map(([name, limits]) => ({ config: { name, retention: 'interest', ...limits } }));
-    const lift: StreamJudge['lift'] = Reflect.get(StreamJudge.prototype, 'lift');
+    const inspect: StreamJudge['inspect'] = Reflect.get(StreamJudge.prototype, 'inspect');
     let admin: JetStreamAdmin;
-    vi.spyOn(StreamJudge.prototype, 'lift').mockImplementation(async function (
+    vi.spyOn(StreamJudge.prototype, 'inspect').mockImplementation(async function (
       this: StreamJudge,
       nth,
     ) {
@@ -429,7 +429,7 @@ onServers('the readings of a stream', () => {
         await admin.connection.request(`$JS.API.STREAM.PURGE.${name}`, '{"seq":2}', {
           timeout: DRAINED_WITHIN_MS,
         });
-      await lift.call(this, nth);
+      await inspect.call(this, nth);
     });
     const { summary } = await runHarmed({ servers: 1, streams }, async (own, over) => {
       admin = own;
@@ -467,6 +467,25 @@ onServers('the readings of a stream', () => {
     const { summary } = await runHarmed({ streams: [{ config }] });
     expect([summary.verdict, readsBefore]).toEqual(['held', 1]);
     expect(read.mock.settledResults[0]!.value).toMatchObject({ checked: { matched: 3 } });
+  });
+
+  it('of a mirror end before its origin takes a sample within its limits', async () => {
+    const real: StreamCopies['readEarly'] = Reflect.get(StreamCopies.prototype, 'readEarly');
+    const read = vi.spyOn(StreamCopies.prototype, 'readEarly').mockImplementation(async function (
+      this: StreamCopies,
+    ) {
+      const reading = await real.call(this);
+      // The mirror holds one message, and is read a second time.
+      return reading.checked.matched === 1 ? { ...reading, failures: ['late'] } : reading;
+    });
+    const load = vi.spyOn(Recovery.prototype, 'loadWithinLimits');
+    const streams = [
+      { name: 'S', subjects: ['key'], max_msg_size: 500 },
+      { name: 'M', mirror: { name: 'S' }, max_msgs_per_subject: 1 },
+    ];
+    await runHarmed({ servers: 1, streams: streams.map((config) => ({ config })) });
+    expect(read).toHaveBeenCalledTimes(3);
+    expect(load.mock.invocationCallOrder[0]).toBeGreaterThan(read.mock.invocationCallOrder[2]!);
   });
 
   it('check an info that names a follower as the leader, or say that they could not', async () => {
