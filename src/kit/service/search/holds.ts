@@ -81,7 +81,8 @@ export function inputsBefore(
 
 /**
  * The number of the test's message that an idle point follows. Its count also takes in the values of a watch, the
- * jobs that services make and the copies for other consumers, and so can be reached too soon. 0: there is none.
+ * jobs that services make and the copies for other consumers, and so can be reached too soon.
+ * Returns 0 if the point waits for no message.
  */
 export function sentBeforeIdle(
   point: FaultPoint,

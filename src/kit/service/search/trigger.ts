@@ -50,7 +50,7 @@ export class Trigger {
   readonly #where: Source;
   readonly #isStray: (step: Step) => boolean;
   readonly #isAimed: PublishRule;
-  /** The number of the test's message that has to be sent first; 0: there is none, or it was sent. */
+  /** The point waits until the test has sent its message of this number. With 0 it does not wait. */
   #awaited: number;
   #count = 0;
   /** The count at which the trigger came; null: it has not. */
