@@ -299,19 +299,10 @@ export function nextNumbers(
   baseline: Baseline,
 ): number[] {
   const numberOf = numbersOf(baseline.services, baseline.sends);
+  const numbers = inputsIn(steps).map((step) => numberOf(step) ?? 0);
   return points
     .filter(({ service }) => service === name)
-    .map(
-      ({ nth = 1, hold }) =>
-        hold ??
-        1 +
-          maxOf([
-            nth,
-            ...inputsIn(steps)
-              .slice(0, nth)
-              .map((step) => numberOf(step) ?? 0),
-          ]),
-    );
+    .map(({ nth = 1, hold }) => hold ?? maxOf([nth, ...numbers.slice(0, nth)]) + 1);
 }
 
 /** If there are several groups of messages: a point before one of each, unless a planned point has that. */
