@@ -102,6 +102,12 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     const text = `${copy.server} lost ${counted(amount, 'message')} of ${groupedRange(range)}`;
     return [{ amount, text }];
   });
+  // A limit may have removed the messages from a sound replica since. Markers can hide the losses of a follower.
+  if (
+    !hasMarkers &&
+    copies.some(({ server, upTo }) => upTo === Infinity && lasting.get(server) === 0)
+  )
+    differences.nowhere.clear();
   for (const each of unnamedLosses(shortfalls).flat()) differences.addUnnamed(each);
   for (const server of copies.length === 0 ? [] : withoutGaps(expectation)) {
     const gap = lossesOn(server).gapOf(server, lasting.get(server));

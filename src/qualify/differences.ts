@@ -62,7 +62,7 @@ export class Differences {
   >();
   readonly #unnamed: Difference[] = [];
   count = 0;
-  /** The lost sequences that no copy has. */
+  /** The lost sequences that no copy has, if each copy has a loss. */
   readonly nowhere = new Set<number>();
   /** The lost sequences that no marker follows. */
   readonly unmarked = new Set<number>();

@@ -507,6 +507,18 @@ describe('a limit that acts later hides nothing', () => {
   });
 
   it.each([
+    [1, false],
+    [9, true],
+  ])('n1 drops 8, and n2 then begins at %i: lost on every replica: %s', (first, isEverywhere) => {
+    const from = (seq: number) =>
+      seen([7.5, 1, 8], [8.5, seq, 9], [9.5, seq, 10]).sightings.get('n1')!;
+    const sightings = new Map(Object.entries({ n1: from(9), n2: from(first) }));
+    const watched = { ...seen(), sightings };
+    const [loss] = check(published, [...end, ...end], { periods, watched }).differences;
+    expect([loss!.amount, loss!.parts.includes('every replica')]).toEqual([8, isEverywhere]);
+  });
+
+  it.each([
     [21, []],
     [22, []],
     [23, ['lost']],
