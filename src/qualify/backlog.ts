@@ -22,6 +22,8 @@ const ROOM_MIN = 25;
 
 /** Longer than an ack wait and the next report. */
 const STILL_MS = WAIT_NS_MAX / 1e6 + 1_000;
+/** A minute. */
+const STILL_ROUNDS_MAX = 20;
 
 export const STARTED_EMPTY = 'started empty, and lacks';
 
@@ -99,10 +101,16 @@ export class Backlog {
     for (const { consumer } of this.#shares) consumer.withhold(() => []);
   }
 
-  /** In the count of a follower, other messages can stand in for a lost one. Each round finishes some, so it ends. */
-  async untilStill(passes: (ms: number) => Promise<boolean>): Promise<void> {
-    do this.#finishedAtRest = this.#finished;
-    while ((await passes(STILL_MS)) && !this.#isStill);
+  /**
+   * In the count of a follower, other messages can stand in for a lost one. Workers that outlast this
+   * wait leave the followers untested.
+   */
+  async untilStill(passes: (ms: number, seen: string) => Promise<boolean>): Promise<void> {
+    for (let round = 0; round < STILL_ROUNDS_MAX; round++) {
+      this.#finishedAtRest = this.#finished;
+      const seen = `its workers have finished ${counted(this.#finished, 'message')}, and may have more`;
+      if (!(await passes(STILL_MS, seen)) || this.#isStill) return;
+    }
   }
 
   get #finished(): number {
@@ -113,16 +121,14 @@ export class Backlog {
     return this.#finishedAtRest === null || this.#finishedAtRest === this.#finished;
   }
 
-  /** Whether a message of its sample has had to stay all the time, and no work has hidden its loss. */
+  /** Whether a message of its sample has had to stay all the time. */
   wasTested(removedMs: Checked['removedMs']): boolean {
-    return (
-      this.#isStill && this.#dealt().some(({ ofSample }) => dueOf(ofSample, removedMs).length > 0)
-    );
+    return this.#dealt().some(({ ofSample }) => dueOf(ofSample, removedMs).length > 0);
   }
 
-  /** Whether a follower reports more than has to stay, so that its count proves nothing. */
+  /** Whether a follower's count can include other messages, so that it proves nothing. */
   isHiddenOn({ before }: Pick<ReportedCopy, 'before'>, removedMs: Checked['removedMs']): boolean {
-    return before.messages > dueOf(this.#ledger.messages, removedMs).length;
+    return !this.#isStill || before.messages > dueOf(this.#ledger.messages, removedMs).length;
   }
 
   /** What a follower lacks by its report, since it cannot be read. */

@@ -193,7 +193,14 @@ export class StreamJudge {
 
   async #untilOnlyBacklog(): Promise<void> {
     const { length } = this.#recovery.replicas.servers ?? [];
-    if (length > 1) await this.stream.backlog?.untilStill((ms) => passes(ms, this.#options.signal));
+    const { name, backlog } = this.stream;
+    if (length < 2 || backlog === null) return;
+    const { onWait, signal } = this.#options;
+    await backlog.untilStill((ms, seen) => {
+      onWait?.(name, seen);
+      return passes(ms, signal);
+    });
+    onWait?.(name, null);
   }
 
   #endBacklogOfFaults({ checked }: Reading): void {

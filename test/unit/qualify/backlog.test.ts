@@ -91,6 +91,8 @@ it.each([
   },
 );
 
+const FOLLOWER = { before: { first: 11, last: 24, messages: 3 } };
+
 it('the followers are counted when the worker has finished all else, and only then', async () => {
   const { backlog, consumers } = backlogOf(() => true);
   const worker = consumers[0]!;
@@ -98,9 +100,24 @@ it('the followers are counted when the worker has finished all else, and only th
     worker.confirmed = Math.min(3, worker.confirmed + 1);
     return Promise.resolve(true);
   });
-  expect([worker.confirmed, backlog.wasTested(() => Infinity)]).toEqual([3, true]);
+  expect([worker.confirmed, backlog.isHiddenOn(FOLLOWER, () => Infinity)]).toEqual([3, false]);
   worker.confirmed++;
-  expect(backlog.wasTested(() => Infinity)).toBe(false);
+  expect(backlog.isHiddenOn(FOLLOWER, () => Infinity)).toBe(true);
+});
+
+it('a worker that never ends gets a minute, and leaves the followers untested', async () => {
+  const { backlog, consumers } = backlogOf(() => true);
+  const wait = { ms: 0, seen: '' };
+  await backlog.untilStill((ms, seen) => {
+    consumers[0]!.confirmed++;
+    Object.assign(wait, { ms: wait.ms + ms, seen });
+    return Promise.resolve(true);
+  });
+  expect(wait).toEqual({
+    ms: 60_000,
+    seen: 'its workers have finished 19 messages, and may have more',
+  });
+  expect(backlog.isHiddenOn(FOLLOWER, () => Infinity)).toBe(true);
 });
 
 it.each([
