@@ -29,6 +29,7 @@ import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
 import { withRareStatuses } from '../../../src/kit/service/search/statuses.js';
 import { tellingMet } from '../../../src/kit/service/search/telling-messages.js';
+import { undividedPaths } from '../../../src/kit/service/search/between-messages.js';
 import { sourcesLeftOut } from '../../../src/kit/service/search/work-points.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
 
@@ -1711,6 +1712,22 @@ describe('a partition', () => {
     const baseline = baselineOf(ending(letters));
     expect(pointsOf(baseline, 'partition')[0]).toMatchObject({ nth });
     expect(sourcesLeftOut(baseline)).toEqual([]);
+  });
+
+  it.each([
+    ['aaaa', []],
+    ['aatta', []],
+    ['aataa', ['a partition between two messages of IN before a term']],
+    ['aattnn', ['a partition between two messages of IN before a nak']],
+  ])('names the paths of %s that it does not divide', (letters, named) => {
+    const baseline = baselineOf(ending(letters));
+    expect(undividedPaths(baseline, pointsOf(baseline, 'partition'))).toEqual(named);
+  });
+
+  it('divides no path if its trial has not passed', () => {
+    expect(undividedPaths(baselineOf(ending('aaaa')), [])).toEqual([
+      'a partition between two messages of IN',
+    ]);
   });
 
   it('is named if it meets only another path, or another port', () => {

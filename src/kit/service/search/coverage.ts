@@ -5,6 +5,7 @@ import { plain } from '../../../base/one-line.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
+import { undividedPaths } from './between-messages.js';
 import {
   advisoryHandlers,
   ANYTHING_ELSE,
@@ -26,6 +27,7 @@ import { repairedKinds } from './duplicates.js';
 import { AFTER_NOTICE } from './effects/rolling-restart.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
+import type { FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import { QUICK_MS, type Goal } from './goal.js';
 import type { Miss } from './injection.js';
@@ -156,7 +158,7 @@ export class Coverage {
       ...mixedPublishes(this.#baseline),
       ...unwokenRelays(this.#baseline),
       ...shortRefusals(this.#plan?.trials ?? [], this.#baseline),
-      ...(this.#options.faults.includes('partition') ? sourcesLeftOut(this.#baseline) : []),
+      ...this.#partitionsLeftOut(),
       ...this.#servicesWithoutFault(),
       ...this.#services
         .filter(servesOnlyHttp)
@@ -187,6 +189,12 @@ export class Coverage {
     );
   }
 
+  get #passed(): FaultPoint[] {
+    return this.#results.flatMap(({ trial }) =>
+      trial.outcome === 'passed' ? (trial.point ?? []) : [],
+    );
+  }
+
   /** A goal whose second trial timed out is not proved by its first. */
   get #proved(): Set<Goal> {
     const failed = this.#results.find(({ isFailure }) => isFailure)?.goal;
@@ -214,6 +222,11 @@ export class Coverage {
       .filter((each) => !tested.has(each));
   }
 
+  #partitionsLeftOut(): string[] {
+    if (!this.#options.faults.includes('partition')) return [];
+    return [...sourcesLeftOut(this.#baseline!), ...undividedPaths(this.#baseline!, this.#passed)];
+  }
+
   #withoutNotice(): string[] {
     const restarts = this.#plan?.trials.filter(
       ({ point }) => point.fault === 'rollingRestart' && point.at !== 'idle',
@@ -223,9 +236,7 @@ export class Coverage {
 
   #failingHandlers(): string[] {
     const { dependencies, bypassed } = this.#baseline!;
-    const points = this.#results.flatMap(({ trial }) =>
-      trial.outcome === 'passed' ? (trial.point ?? []) : [],
-    );
+    const points = this.#passed;
     const unmet = dependencies.filter((name) =>
       points.every(({ dependency }) => dependency !== name),
     );
@@ -239,9 +250,7 @@ export class Coverage {
   }
 
   #servicesWithoutFault(): string[] {
-    const points = this.#results.flatMap(({ trial: { point, outcome } }) =>
-      outcome === 'passed' && point !== null ? point : [],
-    );
+    const points = this.#passed;
     return this.#baseline!.services.filter(
       ({ name }) => !points.some(({ service }) => service === name),
     ).map(({ name }) => `a fault that is aimed at ${name}`);

@@ -6,6 +6,7 @@ import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
+import { betweenMessages } from './between-messages.js';
 import { fits, indexesOf, shapesOf, unorderedShapes, type Shape } from './exchange-shapes.js';
 import {
   absent,
@@ -16,7 +17,7 @@ import {
   type Point,
   type PointFinder,
 } from './goal.js';
-import { betweenMessages, idleBefore, idleBeforeEach, nextNumbers } from './idle-points.js';
+import { idleBefore, idleBeforeEach, nextNumbers } from './idle-points.js';
 import {
   afterLastOpening,
   causesIn,

@@ -3,6 +3,7 @@
  * observation proves that it made its situation. The manual's table is made from these rows.
  */
 import type { ExchangePart } from '../outside/exchanges.js';
+import { withinPaths } from './between-messages.js';
 import * as connection from './effects/connection.js';
 import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
@@ -330,7 +331,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   partition: row({
     frame: null,
     hits: 'network',
-    points: idle.alsoWhenIdle(work.duringEachSource, idle.forAnExpiry, idle.withinPaths),
+    points: idle.alsoWhenIdle(work.duringEachSource, idle.forAnExpiry, withinPaths),
     effect: cutOff,
     proof: outlasted,
     happens:

@@ -10,14 +10,8 @@ import { numbersOf } from './sends.js';
 import { isDurableIn, sitesIn, sourcesIn } from './sites.js';
 import { clientsIn, workPoint } from './work-points.js';
 
-/** Each costs a long outage. */
-const WITHIN_PATHS_MAX = 2;
-
-/** From one of the test's messages to another, by their numbers. */
-type Span = readonly [first: number, last: number];
-
 /** @param early  after the service's first few messages */
-type Choice = (
+export type Choice = (
   early: Point & { readonly nth: number },
   service: KnownService,
   baseline: Baseline,
@@ -59,62 +53,6 @@ export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
     ...(isLater ? [{ ...early, nth, hold: baseline.sentByTest }] : []),
   ];
 };
-
-/**
- * A path may keep a handle from its first message, which a new connection makes stale. The partition
- * during the work can come before that handle is made, so these points come between two messages.
- */
-export const withinPaths: Choice = (_early, service, baseline) =>
-  service.isUnconnected ? [] : betweenMessages(service, baseline);
-
-/**
- * After the first message of each kind and path, and before its last, for as many as a few points can.
- *
- * @param holds  the test's messages before which other points come
- */
-export function betweenMessages(
-  service: KnownService,
-  baseline: Baseline,
-  holds: readonly number[] = [],
-): Point[] {
-  const numberOf = numbersOf(baseline.services, baseline.sends);
-  const spanOf = ({ steps }: { readonly steps: readonly Step[] }): Span => {
-    const numbers = steps.flatMap((step) => numberOf(step) ?? []);
-    return [minOf(numbers), maxOf(numbers)];
-  };
-  const inputs = inputsIn(service.steps);
-  const groups = [
-    ...sitesIn(inputs, baseline.streams),
-    ...allPathsOf(service, baseline).filter(({ steps }) => steps[0]!.among === undefined),
-  ];
-  // Each source has to give work again. Of one that the test does not feed itself, that is not known.
-  const lasts = sourcesIn(inputs, baseline.streams).map((source) => spanOf(source)[1]);
-  const end = minOf(lasts.filter((last) => last > 0));
-  const spans = groups
-    .map(spanOf)
-    .map(([first, last]): Span => [Math.max(first, service.sentBefore ?? 0), Math.min(last, end)])
-    .filter(([first, last]) => !holds.some((hold) => hold > first && hold <= last));
-  return cutsThrough(spans, WITHIN_PATHS_MAX).map((number) => ({
-    service: service.name,
-    // A partition at `idle` would last only until its consumers expire.
-    at: 'test',
-    nth: number + 1 - (service.sentBefore ?? 0),
-    hold: number + 1,
-    quiet: `${baseline.quietMs}ms`,
-  }));
-}
-
-/** The numbers of the messages after which a cut divides the most spans that are still whole. */
-function cutsThrough(spans: readonly Span[], countMax: number): number[] {
-  const wholeAfter = (cut: number): Span[] =>
-    spans.filter(([first, last]) => cut < first || cut >= last);
-  const [best] = spans
-    .flatMap(([first, last]) => (first < last ? first : []))
-    .sort((one, other) => wholeAfter(one).length - wholeAfter(other).length);
-  return best === undefined || countMax === 0
-    ? []
-    : [best, ...cutsThrough(wholeAfter(best), countMax - 1)];
-}
 
 /** A message that another service has passed on has no number, so its place has to do. One more has to follow. */
 function lastPassedOn(some: readonly Step[], { steps }: KnownService, baseline: Baseline): number {
