@@ -45,12 +45,17 @@ function refusedWithRoom(history: History): Obstacle[] {
   const mostOn = subjectCountsIn(taken, history);
   const reportsAt = reportsIn(history.sightings);
   const hadRoom = (message: Published): boolean => {
-    const { sentMs, size, refusedMs = Infinity } = message;
+    const { sentMs, size, headerBytes, refusedMs = Infinity } = message;
+    // That of a workload may be refused together with its batch.
+    const twice = 2 * (bytesOf(message, history.subjectOf(message)) + RECORD_BYTES.file);
+    const ofMessage = Math.min(
+      size + RECORD_BYTES_MAX,
+      headerBytes === undefined ? twice : Infinity,
+    );
     const leavesRoom = (report: Sighting): boolean => {
       const added = addedTo(report, refusedMs);
       // A server may count a message both as stored and as proposed.
       const count = report.messages + 2 * added.messages + 1;
-      const ofMessage = size + RECORD_BYTES_MAX;
       const bytes = (report.bytes ?? Infinity) + 2 * added.bytes + ofMessage;
       const ofSubject = Math.min(count, mostOn(message, report) + 1);
       const usage = { messages: count, bytes, ofSubject, ofMessage };

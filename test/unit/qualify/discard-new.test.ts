@@ -57,6 +57,27 @@ it.each([
     expect(symptomsOf(seed, factor), `seed ${seed}`).toEqual(symptoms);
 });
 
+it.each([
+  [7_163, ['unavailable']],
+  [7_850, []],
+])('messages of 128 bytes are refused at %i of 8,000 bytes: %j', (bytes, symptoms) => {
+  const ledger = new Ledger(0);
+  const refused = Array.from({ length: 10 }, (_, at): Refused => {
+    const message = Object.assign(ledger.add('a', 128, at + 1), { refusedMs: at + 1 });
+    return { message, response: 'maximum bytes exceeded', isOriginal: false };
+  });
+  const facts = factsOfConfig({ name: 'S', discard: 'new', max_bytes: 8_000 });
+  const found = misappliedLimits({
+    messages: ledger.messages,
+    refused,
+    subjectOf: () => 'a',
+    sightings: new Map([['n1', [{ first: 1, last: 45, messages: 45, bytes, atMs: 0 }]]]),
+    periods: [{ facts, fromMs: 0, untilMs: Infinity }],
+    disturbances: new Disturbances(),
+  });
+  expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
 it('nothing counts while a fault is in effect', () => {
   const disturbances = new Disturbances();
   disturbances.upset('kill', 0, true);
