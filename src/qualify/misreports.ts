@@ -114,6 +114,8 @@ export interface ReportedCopy extends Copy, Reports {
   readonly markers?: ReadonlyMap<number, string>;
   /** Of a leader: what clients got as the stream's info. */
   readonly toClients?: Reports & { readonly bytes?: number };
+  /** What the server's own report refutes in the info of a stream that changed; null: it could not be compared. */
+  readonly infoFlaws?: readonly Obstacle[] | null;
   /** The last sequence of that info, if the servers' own reports refute it. */
   readonly wrongLast?: number;
 }
@@ -134,7 +136,10 @@ export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boo
   const told = toClients ? refuted({ ...copy, ...toClients, server }, mayRemove, hasMarkers) : [];
   const isRepeated = ({ parts, amount }: Obstacle): boolean =>
     own.some((each) => each.parts[0] === parts[0] && each.amount === amount);
-  return [...own, ...told.filter((each) => !isRepeated(each))];
+  const further = (copy.infoFlaws ?? []).filter(({ parts }) =>
+    told.every((each) => each.parts[0] !== parts[0]),
+  );
+  return [...own, ...told.filter((each) => !isRepeated(each)), ...further];
 }
 
 /** What a message takes in a store. */

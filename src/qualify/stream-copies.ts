@@ -28,6 +28,7 @@ import { readCopy } from './reading.js';
 import type { Recovery } from './recovery.js';
 import { checkSources } from './sources.js';
 import type { RecoveryOptions } from './stall-watch.js';
+import { areEqual, stillInfoFlaws } from './still-info.js';
 import type { StreamResult } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
@@ -141,7 +142,7 @@ export class StreamCopies {
     ];
     const unmarked = copies.map((copy) => ({ ...copy, markers: new Map<number, string>() }));
     const excess = isCurrent ? this.#excessIn(unmarked, readMs) : [];
-    const hasInfo = copies.some((copy) => 'toClients' in copy || 'wrongLast' in copy);
+    const hasInfo = copies.some((copy) => Array.isArray(copy.infoFlaws) || 'wrongLast' in copy);
     return { check, checked, copies, flaws, excess, failures, hasInfo, endMs: Date.now() };
   }
 
@@ -265,9 +266,13 @@ export class StreamCopies {
     // Markers come at any time. They can hide a count that is too low, but no wrong first sequence.
     const isComparable = told !== null && (told.last === before.last || this.#stream.hasMarkers);
     const later = isComparable ? await this.#infoFrom(server) : null;
-    return later === null
-      ? copy
-      : { ...copy, toClients: { before: told!, after: later, bytes: told!.bytes } };
+    if (told === null || later === null) return copy;
+    const ask = {
+      info: () => this.#infoFrom(server),
+      own: () => monitor.currentCopyOn(server, name),
+    };
+    const infoFlaws = areEqual(told, later) ? [] : await stillInfoFlaws(server, ask);
+    return { ...copy, toClients: { before: told, after: later, bytes: told.bytes }, infoFlaws };
   }
 
   /** The state that clients get; null: this server does not give it. */

@@ -75,7 +75,7 @@ const REMARKS = new Map([
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
   [FOLLOWERS_BACKLOG, ' (their counts included other messages)'],
   [DRAINING, ' (an even seed keeps none)'],
-  [INFO, ' (it gave no state of a replica that was read)'],
+  [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);

@@ -115,6 +115,16 @@ export class ClusterMonitor {
     return new Map(copies.sort(([one], [other]) => one.localeCompare(other)));
   }
 
+  /** Asks one server now. The polls overlap, so a view can be older than the last `refresh()`. */
+  async currentCopyOn(
+    name: string,
+    stream: string,
+  ): Promise<(StreamState & Pick<ConfiguredStream, 'bytes'>) | null> {
+    const server = this.#servers.find((each) => each.name === name);
+    const seen = server && (await streamsOn(server, this.account))?.get(stream);
+    return seen === undefined ? null : { ...seen.state, bytes: seen.bytes };
+  }
+
   /** The server that most copies name as their leader. A server alone names none. */
   leaderOf(stream: string): string | null {
     const votes = new Map<string, number>();
