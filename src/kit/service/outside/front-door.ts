@@ -3,6 +3,7 @@ import { LockstepError, ruleError } from '../../../base/errors.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { LOOPBACK } from '../../../io/ports.js';
 import { checkKeys, refusal } from '../../../io/usage-errors.js';
+import { passes } from '../../../io/waits.js';
 import type { Look, Within } from '../../../testbed/until.js';
 import { unlessDebugging } from '../patience.js';
 import { quietAfterTest, type TestParts } from '../test-parts.js';
@@ -19,7 +20,8 @@ export interface FetchOptions extends Within {
   readonly retry?: boolean;
 }
 
-const RETRY_EVERY_MS = 100;
+/** While nothing listens there is no such pause, because a service may listen before it has loaded its state. */
+const PAUSE_AFTER_ERROR_MS = 90;
 
 /** The HTTP front door of a service, from `nats.http()`. */
 export class FrontDoor {
@@ -79,7 +81,7 @@ export class FrontDoor {
     await beforeSend('single', subjectOf(request.method, new URL(request.url).pathname));
     const { within = defaultWithin() } = options;
     const pausedMs = pausedMsOf(options);
-    return patience.until(what, { within }, look, { everyMs: RETRY_EVERY_MS, pausedMs });
+    return patience.until(what, { within }, look, { pausedMs });
   }
 
   async #attempt(request: Request, timeoutMs: number, retry: boolean): Promise<Look<Response>> {
@@ -104,6 +106,7 @@ export class FrontDoor {
     const isDue = failure !== null || faults.count > 0 || isUnderFault();
     if (!retry || response.status < 500 || !isDue) return { value: response };
     await response.body?.cancel();
+    await passes(PAUSE_AFTER_ERROR_MS, over);
     return { seen: failure === null ? `status ${response.status}` : 'the connection broke' };
   }
 }
