@@ -114,7 +114,8 @@ export async function redeliverEarly(
   };
   for (let ms = 0; !traffic.isOpaque && (await passes(ms, signal)); ms = LOOK_EVERY_MS) {
     // A service that awaits a response is still at work, and a second delivery could hide its mistake.
-    if (services.some(({ proxies }) => proxies.observer.process.awaited !== null)) continue;
+    const processes = services.map(({ proxies }) => proxies.observer.process);
+    if (processes.some(({ isEnded, awaited }) => !isEnded && awaited !== null)) continue;
     // A round fails during an election. At worst the message then comes after the ack wait.
     await client.ask(round).catch(() => undefined);
   }
