@@ -30,6 +30,7 @@ import { resultLines } from '../../../src/kit/service/search/result-lines.js';
 import { withRareStatuses } from '../../../src/kit/service/search/statuses.js';
 import { tellingMet } from '../../../src/kit/service/search/telling-messages.js';
 import { undividedPaths } from '../../../src/kit/service/search/between-messages.js';
+import { requestsLeftOut, whileCutOff } from '../../../src/kit/service/search/request-points.js';
 import { sourcesLeftOut } from '../../../src/kit/service/search/work-points.js';
 import { deliveryOf, stepsOf, type Handled } from '../../support/nats/steps.js';
 
@@ -74,6 +75,9 @@ const optionsOf = (...faults: ServiceFault[]): PlanOptions => ({
 const pointsOf = (baseline: Baseline, ...faults: ServiceFault[]): FaultPoint[] =>
   planSearch(baseline, optionsOf(...faults)).trials.map(({ point }) => point);
 
+/** Each of these kills is repeated with `dueAtStart`. */
+const alsoDue = <T>(kills: T[]): T[] => [...kills, ...kills];
+
 /** Ten messages of two kinds, which arrive 2 ms apart. */
 function work(
   handlersMs: readonly [number, number],
@@ -116,7 +120,7 @@ it('random kills fall into both halves of the handler of each kind, for drawn se
 
 it('the first of the messages that queue gets kills too, since all handlers may have begun with it', () => {
   const points = pointsOf(baselineOf(work([150, 150], 'serial', () => 0)), 'randomKill');
-  expect(points.filter(({ at, nth }) => at === undefined && nth === 1)).toHaveLength(5);
+  expect(points.filter(({ at, nth }) => at === undefined && nth === 1)).toHaveLength(2 * 5);
 });
 
 it.each([
@@ -374,7 +378,7 @@ describe('publishes', () => {
 
   it('of each kind get a point, also if a request ends before each ack', () => {
     const nths = pointsOf(beside(polls), 'killBeforePublish').map(({ nth }) => nth);
-    expect(nths).toEqual([2, 6]);
+    expect(nths).toEqual(alsoDue([2, 6]));
     expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('tell them apart')]);
     expect(mixedPublishes(beside([]))).toEqual([]);
   });
@@ -492,7 +496,7 @@ describe('the paths through a handler', () => {
     const polls = [2, 3].map((attempt) => ({ end: 'nak', again: { seq: 1, attempt } }) as const);
     const messages = inTurn([{ end: 'nak', ackedMs: 100 }, ...polls], 1);
     const points = pointsOf(baselineOf(messages), 'randomKill');
-    expect(points.map(({ nth }) => nth)).toEqual([1, 1, 1, 1, 1]);
+    expect(points.map(({ nth }) => nth)).toEqual(alsoDue([1, 1, 1, 1, 1]));
   });
 
   it('include a delivery that gets no answer, which a pass names', () => {
@@ -554,6 +558,8 @@ it.each<[ServiceFault, boolean, object, (keyof FaultPoint)[]]>([
   ['killBeforeAck', true, {}, ['sameInstance']],
   ['killBeforeAck', true, { recoverWithin: '5s' }, []],
   ['killBeforeAck', false, { recoverWithin: '5s' }, []],
+  ['randomKill', false, {}, ['dueAtStart']],
+  ['randomKill', false, { redelivery: 'ackWait' }, []],
   ['randomKill', true, {}, ['sameInstance']],
   ['killAfterAck', true, {}, []],
 ])('%s, with siblings: %s, and %j has further trials with %j', (fault, hasSiblings, arm, flags) => {
@@ -631,7 +637,7 @@ it('so does a second publish that only some messages need', () => {
   );
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
-  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(['1', '1', '30']);
+  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(alsoDue(['1', '1', '30']));
 });
 
 it('each handler that publishes on one subject gets a point there', () => {
@@ -650,7 +656,7 @@ it('each handler that publishes on one subject gets a point there', () => {
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   expect(
     pointsOf(baselineOf(messages, { steps }), 'killBeforePublish').map(({ nth }) => nth),
-  ).toEqual([2, 7]);
+  ).toEqual(alsoDue([2, 7]));
 });
 
 const PUBLISH = { service: 'shop', kind: 'publish', subject: 'out', isLost: false } as const;
@@ -898,6 +904,37 @@ describe('two messages of different kinds', () => {
   });
 });
 
+it.each([
+  [['POST.a', 'POST.a', 'POST.a'], [2], []],
+  [['POST.a', 'POST.a', 'PUT.a'], [2], ['PUT']],
+  [['GET.a', 'POST.a', 'PUT.a', 'PATCH.a', 'GET.a'], [2, 3, 4], ['GET']],
+])('of the requests %j, %j arrive in a partition, and %j are named', (routes, numbers, named) => {
+  const sends = routes.map((route) => `http.${route}`);
+  const steps = sends.flatMap((subject, atMs): TimedStep[] => {
+    const step = {
+      service: 'shop',
+      subject,
+      subscription: 'http.>',
+      label: `request ${atMs}`,
+      atMs,
+      isLost: false,
+    };
+    return [
+      { ...step, kind: 'request' },
+      { ...step, kind: 'reply', handling: { receivedMs: atMs, workMs: 0 } },
+    ];
+  });
+  const baseline = { ...baselineOf([], { steps }), sends, sentByTest: sends.length };
+  const points = pointsOf(baseline, 'partition').filter(({ amidMessages }) => amidMessages);
+  expect(points.map(({ hold }) => hold)).toEqual(numbers);
+  const tested = new Set(numbers.map((number) => whileCutOff(steps[2 * number - 2]!, number)));
+  expect(requestsLeftOut(baseline, tested)).toEqual(
+    named.map((method): unknown =>
+      expect.stringMatching(`^a new request to http.${method}.* is disconnected$`),
+    ),
+  );
+});
+
 it('each HTTP port of a service gets a point on a route that they share', () => {
   const steps = [1, 1, 1, 1, 2, 1].flatMap((door, atMs): TimedStep[] => {
     const route = { service: 'shop', subject: 'http.POST.hook', subscription: 'http.>' };
@@ -940,7 +977,7 @@ it('a publish is followed by the last message of the kind that is at work', () =
   const publishes = messages.map(({ beganMs }) => ({ ...PUBLISH, label: '', atMs: beganMs + 9 }));
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const baseline = { ...baselineOf(messages, { steps }), sentSingly: 10 };
-  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual([5, 10]);
+  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual(alsoDue([5, 10]));
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {

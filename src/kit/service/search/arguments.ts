@@ -64,19 +64,23 @@ export function checkPoint(point: FaultPoint): void {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');
   }
-  const meetsMessages = fault === 'sigterm' || fault === 'rollingRestart';
+  const meetsMessages =
+    fault === 'sigterm' || fault === 'rollingRestart' || (fault === 'partition' && at === 'test');
   if (point.amidMessages === true && (!meetsMessages || (point.hold ?? 0) === 0))
     throw ruleError(
       'arm',
-      "amidMessages needs fault: 'sigterm' or 'rollingRestart', and a hold of 1 or more",
+      "amidMessages needs fault: 'sigterm', 'rollingRestart' or 'partition' with at: 'test', and a hold of 1 or more",
     );
   if (point.sameInstance === true && (!leavesMessage(fault) || point.alone !== true))
     throw ruleError(
       'arm',
       'sameInstance needs a kill before the end of a handler, and alone: true',
     );
-  if (point.dueAtStart === true && !/^killBefore(Ack|Term|Reply)$/.test(fault))
-    throw ruleError('arm', 'dueAtStart needs a kill before an ack, a term or a reply');
+  if (point.dueAtStart === true && !/^(killBefore(Ack|Term|Reply|Publish)|randomKill)$/.test(fault))
+    throw ruleError(
+      'arm',
+      'dueAtStart needs a random kill, or one before an ack, a term, a reply or a publish',
+    );
   if (point.staysOpen === true && fault !== 'losePublishAck')
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
   if (point.orderly === true && fault !== 'loseDependencyResponse')

@@ -35,23 +35,35 @@ export function betweenMessages(
   holds: readonly number[] = [],
 ): Point[] {
   const spanOf = spansIn(baseline);
-  const inputs = inputsIn(service.steps);
-  const groups = [...sitesIn(inputs, baseline.streams), ...pathsToDivide(service, baseline)];
-  // Each source has to give work again. Of one that the test does not feed itself, that is not known.
-  const lasts = sourcesIn(inputs, baseline.streams).map((source) => spanOf(source)[1]);
-  const end = minOf(lasts.filter((last) => last > 0));
+  const groups = [
+    ...sitesIn(inputsIn(service.steps), baseline.streams),
+    ...pathsToDivide(service, baseline),
+  ];
+  const end = lastForEachSource(service, baseline);
   const spans = groups
     .map(spanOf)
     .map(([first, last]): Span => [Math.max(first, service.sentBefore ?? 0), Math.min(last, end)])
     .filter((span) => !isDivided(span, holds));
-  return cutsThrough(spans, WITHIN_PATHS_MAX).map((number) => ({
+  return cutsThrough(spans, WITHIN_PATHS_MAX).map((number) =>
+    atRestBefore(number + 1, service, baseline),
+  );
+}
+
+/** The last of the test's messages from which on each source gets one, of those that the test feeds itself. */
+export function lastForEachSource({ steps }: KnownService, baseline: Baseline): number {
+  const spans = sourcesIn(inputsIn(steps), baseline.streams).map(spansIn(baseline));
+  return minOf(spans.map(([, last]) => last).filter((last) => last > 0));
+}
+
+export function atRestBefore(number: number, service: KnownService, baseline: Baseline): Point {
+  return {
     service: service.name,
     // A partition at `idle` would last only until its consumers expire.
     at: 'test',
-    nth: number + 1 - (service.sentBefore ?? 0),
-    hold: number + 1,
+    nth: number - (service.sentBefore ?? 0),
+    hold: number,
     quiet: `${baseline.quietMs}ms`,
-  }));
+  };
 }
 
 /**
@@ -61,7 +73,10 @@ export function betweenMessages(
  */
 export function undividedPaths(baseline: Baseline, passed: readonly FaultPoint[]): string[] {
   const spanOf = spansIn(baseline);
-  const cuts = passed.filter(({ fault, at }) => fault === 'partition' && at === 'test');
+  const cuts = passed.filter(
+    ({ fault, at, amidMessages = false }) =>
+      fault === 'partition' && at === 'test' && !amidMessages,
+  );
   const left = clientsIn(baseline).flatMap((service) => {
     const holds = cuts.flatMap((cut) => (cut.service === service.name ? (cut.hold ?? []) : []));
     return pathsToDivide(service, baseline).flatMap((path) => {

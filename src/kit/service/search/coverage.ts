@@ -37,6 +37,7 @@ import { pointText } from './point-text.js';
 import { mixedPublishes, unwokenRelays } from './publish-sites.js';
 import { shortRefusals } from './refusal-points.js';
 import type { OmittedFault, Trial } from './report.js';
+import { requestsLeftOut } from './request-points.js';
 import { groupBy, siteText } from './sites.js';
 import type { TrialRun } from './trial.js';
 import { sourcesLeftOut } from './work-points.js';
@@ -189,6 +190,10 @@ export class Coverage {
     );
   }
 
+  get #tested(): Set<string> {
+    return new Set(this.#results.flatMap(({ proof }) => proof?.tested ?? []));
+  }
+
   get #passed(): FaultPoint[] {
     return this.#results.flatMap(({ trial }) =>
       trial.outcome === 'passed' ? (trial.point ?? []) : [],
@@ -216,7 +221,7 @@ export class Coverage {
 
   /** Those that some trials did not make, and no other did. */
   #situations(): string[] {
-    const tested = new Set(this.#results.flatMap(({ proof }) => proof?.tested ?? []));
+    const tested = this.#tested;
     return this.#results
       .flatMap(({ proof }) => proof?.notTested ?? [])
       .filter((each) => !tested.has(each));
@@ -224,7 +229,11 @@ export class Coverage {
 
   #partitionsLeftOut(): string[] {
     if (!this.#options.faults.includes('partition')) return [];
-    return [...sourcesLeftOut(this.#baseline!), ...undividedPaths(this.#baseline!, this.#passed)];
+    return [
+      ...sourcesLeftOut(this.#baseline!),
+      ...undividedPaths(this.#baseline!, this.#passed),
+      ...requestsLeftOut(this.#baseline!, this.#tested),
+    ];
   }
 
   #withoutNotice(): string[] {

@@ -95,7 +95,8 @@ export interface FaultPoint {
     | 'dropped';
   /**
    * Of `sigterm`: the messages from `hold` on arrive one by one during the shutdown. Of `rollingRestart`:
-   * the first of them arrives after a server's lame-duck notice. Default false.
+   * the first of them arrives after a server's lame-duck notice. Of `partition` at `test`: it is sent once the
+   * connections are broken. Default false.
    */
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
@@ -115,7 +116,7 @@ export interface FaultPoint {
   readonly alone?: boolean;
   /** Of a kill with `alone`: the others are disconnected right after the restart, before an early redelivery. Default false. */
   readonly sameInstance?: boolean;
-  /** Of a kill before an ack, a term or a reply: the service starts again only when its messages are due, as after a long crash. Default false. */
+  /** Of `randomKill`, and of a kill before an ack, a term, a reply or a publish: the service starts again only when its messages are due, as after a long crash. Default false. */
   readonly dueAtStart?: boolean;
   /** Of `losePublishAck`: only the response is lost, and the connection stays open. Default false. */
   readonly staysOpen?: boolean;

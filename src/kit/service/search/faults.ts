@@ -4,10 +4,11 @@
  */
 import type { ExchangePart } from '../outside/exchanges.js';
 import { withinPaths } from './between-messages.js';
+import { alsoDueAtStart, alsoDueInHandlers } from './due-points.js';
 import * as connection from './effects/connection.js';
 import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
-import { endedWhileDue, killUntilDue } from './effects/due-at-start.js';
+import { killUntilDue, whileDue } from './effects/due-at-start.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
 import { askedAgain, loseReply } from './effects/reply.js';
@@ -16,7 +17,7 @@ import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
 import { alsoOrderly, atExchanges, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
-import { alsoDueAtStart, atFrames } from './frame-points.js';
+import { atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
 import {
   FROM_THE_START,
@@ -29,6 +30,7 @@ import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import { alsoAfterEachSource } from './late-sources.js';
 import { alsoOnOpenConnection, withEachResponse } from './refusal-points.js';
+import { atRequests } from './request-points.js';
 import { alsoAmidMessages, amidLameDuck } from './shutdown-points.js';
 import * as work from './work-points.js';
 
@@ -87,7 +89,7 @@ function killBeforeEnd(at: FaultTrigger, happens: string, finds: string): Search
     hits: 'process',
     points: alsoDueAtStart(at, atFrames(at, { tries: 1, edge })),
     effect: killUntilDue,
-    proof: endedWhileDue,
+    proof: whileDue(ending.endedWithoutTheFrame),
     happens,
     shows: 'Its connections closed.',
     finds,
@@ -144,10 +146,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'process',
-    points: atFrames('publish', { tries: 1 }),
-    effect: kill,
-    proof: ending.endedWithoutTheFrame,
-    happens: 'The service is killed, and its message is lost.',
+    points: alsoDueInHandlers('publish', atFrames('publish', { tries: 1 })),
+    effect: killUntilDue,
+    proof: whileDue(ending.endedWithoutTheFrame),
+    happens:
+      'The service is killed, and its message is lost. In the handler of a durable consumer, it also has the trial `due at its start`.',
     shows: 'Its connections closed.',
     finds: 'It marks a message as sent too early.',
   }),
@@ -271,10 +274,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   randomKill: row({
     frame: null,
     hits: 'process',
-    points: inHandlers(THROUGHOUT),
-    effect: kill,
-    proof: ending.endedAtWork,
-    happens: 'The service is killed in each quarter of a handler, and just before its end.',
+    points: alsoDueInHandlers('receive', inHandlers(THROUGHOUT)),
+    effect: killUntilDue,
+    proof: whileDue(ending.endedAtWork),
+    happens:
+      'The service is killed in each quarter of a handler, and just before its end. If that is of a durable consumer and takes 5 ms or more, each kill also has the trial `due at its start`.',
     shows:
       'It had not finished this message. A pass says whether it had finished all earlier ones.',
     finds: 'Two writes are not in one transaction.',
@@ -331,14 +335,15 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   partition: row({
     frame: null,
     hits: 'network',
-    points: idle.alsoWhenIdle(work.duringEachSource, idle.forAnExpiry, withinPaths),
+    points: idle.alsoWhenIdle(work.duringEachSource, idle.forAnExpiry, withinPaths, atRequests),
     effect: cutOff,
     proof: outlasted,
     happens:
       'During the work on each of up to three consumers and subscriptions, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
-      'It is also cut off between two messages that the test sends to it, before any if a kind or a path may end early, and while it is idle if its consumer expires within 30 s.',
+      'It is also cut off between two messages that the test sends to it, before any if a kind or a path may end early, and while it is idle if its consumer expires within 30 s. ' +
+      'In up to three more trials (`amid messages`), an HTTP request arrives once its connections are broken.',
     shows:
-      'Its client made 12 attempts to connect, or a pass names how many it made. An expiring consumer was gone.',
+      'Its client made 12 attempts to connect, or a pass names how many it made. An expiring consumer was gone. A pass names the kinds of request that did not arrive then.',
     finds: 'Its client gives up, it stops reading, or its consumer expires.',
   }),
   serverRestart: row({

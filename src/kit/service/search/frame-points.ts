@@ -1,13 +1,11 @@
 /** The points at the frames that a service sends and receives. */
 import { matches } from '../../../verify/selection.js';
-import { HTTP, INPUTS, type Step } from '../proxy/traffic.js';
+import { INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
-import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js';
-import { furtherReplies } from './paths.js';
+import { absent, HIDDEN, placeIn, type PointFinder } from './goal.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
-import { numbersOf } from './sends.js';
-import { causeRule, isAt, partsOf, sitesIn, strayRule } from './sites.js';
+import { causeRule, partsOf, sitesIn } from './sites.js';
 
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
@@ -68,43 +66,6 @@ export function atFrames(
     if (goals.length > 0) return goals;
     if (baseline.isOpaque) return HIDDEN;
     return absent(toStream ? 'no service published on a subject of a stream' : NO_FRAMES[trigger]!);
-  };
-}
-
-/**
- * A service may take messages before it has loaded the state for their kind. Another instance would
- * get them first. An HTTP request is repeated at once in any trial, and other clients than the test's may not wait.
- */
-export function alsoDueAtStart(trigger: FaultTrigger, find: PointFinder): PointFinder {
-  return (setting) => {
-    const goals = find(setting);
-    const { baseline, options } = setting;
-    const mayHelp = options.redelivery !== 'ackWait' || trigger === 'reply';
-    if ('cause' in goals || !mayHelp || options.recoverWithin !== undefined) return goals;
-    const numberOf = numbersOf(baseline.services, baseline.sends);
-    const firsts = goals.flatMap((goal) => {
-      const point = goal.points[0]!;
-      const { hasSiblings, steps } = baseline.services.find(({ name }) => name === point.service)!;
-      const isStray = strayRule(
-        point,
-        steps.filter(({ kind }) => kind === 'reply'),
-        baseline.streams,
-      );
-      const isOutOfReach = (step: Step): boolean =>
-        step.kind === 'reply' &&
-        isAt(point, step, false) &&
-        !isStray(step) &&
-        (step.subscription === HTTP || numberOf(step) === undefined);
-      // `nats.request()` is content with the first reply.
-      const isFurther = (): boolean => {
-        const replies = steps.filter((step) => step.kind === 'reply' && isAt(point, step, false));
-        return furtherReplies(steps).has(replies[point.nth! - 1]!);
-      };
-      const isLeftOut =
-        hasSiblings || (trigger === 'reply' && (steps.some(isOutOfReach) || isFurther()));
-      return isLeftOut ? [] : { ...goal, points: [point] };
-    });
-    return [...goals, ...goalsWith({ dueAtStart: true }, firsts)];
   };
 }
 

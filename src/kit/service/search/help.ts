@@ -120,5 +120,5 @@ export class Help {
 }
 
 function needsRedelivery({ fault, dueAtStart }: FaultPoint): boolean {
-  return fault === 'killBeforeAck' || (fault === 'killBeforeTerm' && dueAtStart === true);
+  return fault === 'killBeforeAck' || (fault !== 'killBeforeReply' && dueAtStart === true);
 }

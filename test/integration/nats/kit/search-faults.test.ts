@@ -62,7 +62,10 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   ],
   killBeforeTerm: [{ mistake: 'terminates last', says: LOST }],
   killAfterTerm: [{ mistake: 'terminates first', says: LOST }],
-  killBeforePublish: [{ mistake: 'marks first', checks: 'results', says: LOST }],
+  killBeforePublish: [
+    { mistake: 'marks first', checks: 'results', says: LOST },
+    { mistake: 'marks its last message first', checks: 'results', says: LOST },
+  ],
   killAfterPublish: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],
   killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
@@ -137,6 +140,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   ],
   randomKill: [
     { mistake: 'claims first', says: 'randomKill (mistakes, JOBS, work ' },
+    { mistake: 'claims its last message first', says: LOST },
     { mistake: 'clears only its own locks', instances: 2, says: LOST },
     { mistake: 'marks first on its own disk', instances: 2, says: 'sameInstance: true' },
   ],
@@ -351,15 +355,25 @@ onServers('the faults of the search', () => {
       await expect(withNats(pinned, options)).rejects.toThrow('no pull request waiting');
     });
 
-    it('a message that is due at a start comes before the newer ones', () =>
-      withNats(async ({ nats }) => {
-        nats.arm({ fault: 'killBeforeAck', nth: 1, hold: 0, dueAtStart: true });
-        await testOf({ mistake: '', consumer: { max_ack_pending: 2 } })({ nats });
-        const { steps } = nats.parts.traffic;
-        const later = steps.slice(steps.findIndex(({ isLost }) => isLost));
-        const first = later.find(({ kind, isLost }) => kind === 'delivery' && !isLost);
-        expect([first?.attempt, nats.armed!.proof.notTested]).toEqual([2, []]);
-      }, searches.onOneServer()));
+    it.each([
+      ['killBeforeAck', ''],
+      ['killBeforePublish', 'ignores errors'],
+    ] as const)(
+      'after %s, a message that is due at the start comes before the newer ones',
+      (fault, mistake) =>
+        withNats(async ({ nats }) => {
+          nats.arm({ fault, nth: 1, hold: 0, dueAtStart: true });
+          await testOf({
+            mistake,
+            ...(mistake !== '' && { checks: 'results' }),
+            consumer: { max_ack_pending: 2 },
+          })({ nats });
+          const { steps } = nats.parts.traffic;
+          const later = steps.slice(steps.findIndex(({ isLost }) => isLost));
+          const first = later.find(({ kind, isLost }) => kind === 'delivery' && !isLost);
+          expect([first?.attempt, nats.armed!.proof.notTested]).toEqual([2, []]);
+        }, searches.onOneServer()),
+    );
 
     it('a request that is due at a start comes as soon as the service has subscribed', async () => {
       const test: SearchedTest = ({ nats }) => {

@@ -103,6 +103,20 @@ onServers('the search outside NATS', () => {
       expect(lines[0]).toMatch(new RegExp(`^failed at dependencyOutage .*${trial}`));
     });
 
+    it.each([
+      ['confirms after a wait for NATS', /^failed at partition .*amid messages/],
+      ['', /^passed[^]*a request came meanwhile(?![^]*is disconnected)/],
+    ])(
+      'a request reaches a service that is cut off, with the mistake "%s"',
+      async (mistake, says) => {
+        const { lines } = await searches.search(testOf('door', mistake), {
+          only: ['partition'],
+          partitionFor: '6s',
+        });
+        expect(lines.join('\n')).toMatch(says);
+      },
+    );
+
     it('with recoverWithin, new work follows a fault under load', () =>
       withNats(async (context) => {
         const point = {

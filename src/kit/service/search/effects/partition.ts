@@ -6,6 +6,7 @@ import { counted, duration, listed } from '../../../../base/text.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes } from '../../../../io/waits.js';
 import { filtersOf, listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
+import type { Step } from '../../proxy/traffic.js';
 import type { Service } from '../../service.js';
 import { expiryMsOf, longestExpiryMs } from '../expiry.js';
 import {
@@ -17,6 +18,7 @@ import {
   type Observed,
   type Proof,
 } from '../injection.js';
+import { whileCutOff } from '../request-points.js';
 import { isFor, lastSeqOf } from './downtime.js';
 
 const SHORTEST = '15s';
@@ -26,6 +28,8 @@ const ATTEMPTS = 12;
 /** The server looks at a consumer once in each period of its threshold, and then asks the cluster. */
 const EXPIRY_SLACK_MS = 10_000;
 const LOOK_EVERY_MS = 200;
+/** A client has seen the reset of its connection after this time. */
+const NOTICES_WITHIN_MS = 500;
 /** A new consumer may begin at the last message, and the service may ignore some kinds. */
 const FURTHER = { messages: 3, withinMs: 1_500 };
 
@@ -46,6 +50,8 @@ interface Partition extends Observed {
   readonly expiry: Expiry | null;
   /** Whether the server gives up a message of its consumers after some deliveries. */
   readonly limitsDeliveries: boolean;
+  /** With `amidMessages`: the requests that reached it while its connections were refused. */
+  readonly requests?: readonly Step[];
 }
 
 /** @internal */
@@ -61,9 +67,13 @@ export async function cutOff(on: Injection): Promise<Partition> {
     );
     return maxOf(refused);
   };
-  const expiry = await asHarness(
-    point.at === 'idle' ? outlastConsumers(on) : outlastClient(on, attempts, connections.length),
-  );
+  const outcome =
+    point.at === 'idle'
+      ? { expiry: await asHarness(outlastConsumers(on)) }
+      : {
+          expiry: null,
+          requests: await asHarness(outlastClient(on, attempts, connections.length)),
+        };
   const broken = connections.filter(({ isEnded }) => isEnded).length;
   const endedMs = Date.now();
   const limitsDeliveries = on.parts.traffic.createdConsumers.some(
@@ -76,13 +86,21 @@ export async function cutOff(on: Injection): Promise<Partition> {
     lengthMs: endedMs - fromMs,
     broken,
     attempts: attempts(),
-    expiry,
+    ...outcome,
     limitsDeliveries,
   };
 }
 
 /** @internal */
-export function outlasted(partition: Partition, { service }: Injection): Proof {
+export function outlasted(partition: Partition, on: Injection): Proof {
+  const proof = wasLongEnough(partition, on);
+  const { requests = [] } = partition;
+  if (proof.miss !== null || requests.length === 0) return proof;
+  const text = `${proof.text}, and a request came meanwhile`;
+  return { ...proof, text, tested: requests.map((step) => whileCutOff(step, on.point.hold)) };
+}
+
+function wasLongEnough(partition: Partition, { service }: Injection): Proof {
   const { lengthMs, broken, attempts, expiry } = partition;
   const length = duration(lengthMs, 0);
   if (broken === 0) return missed('noEffect', 'it had no connection');
@@ -127,23 +145,32 @@ export function mayStillGiveUp(connections: number, attempts: number): boolean {
   return connections > 1 || attempts < ATTEMPTS;
 }
 
-/** Nothing arrives for a third of the shortest time. Then connections break, and new ones are refused. */
+/**
+ * Nothing arrives for a third of the shortest time. Then connections break, and new ones are refused.
+ * Returns the requests that reached the service after that, if one of the test was let through.
+ */
 async function outlastClient(
-  { service, options, parts: { signal } }: Injection,
+  { service, point, gate, options, parts: { signal, traffic } }: Injection,
   attempts: () => number,
   connections: number,
-): Promise<null> {
+): Promise<Step[]> {
   const thirdMs = parsePositiveDuration('partitionFor', options.partitionFor ?? SHORTEST) / 3;
   const untilMs = Date.now() + (options.partitionFor === undefined ? LONGEST_MS : 0);
   const heal = await service.partition();
   await passes(thirdMs, signal);
   const accept = service.proxies.reject();
+  const isAmid = point.amidMessages === true && (await passes(NOTICES_WITHIN_MS, signal));
+  const { length: earlier } = traffic.steps;
+  const isSent = isAmid && gate.letOneThrough() !== null;
   await passes(2 * thirdMs, signal);
   while (mayStillGiveUp(connections, attempts()) && Date.now() < untilMs)
     if (!(await passes(LOOK_EVERY_MS, signal))) break;
+  const requests = traffic.steps
+    .slice(earlier)
+    .filter((step) => step.kind === 'request' && step.service === service.name);
   await heal();
   accept();
-  return null;
+  return isSent ? requests : [];
 }
 
 /** Messages are stored while the consumer is gone. Any instance would keep it alive, so all are cut off. */

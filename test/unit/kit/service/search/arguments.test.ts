@@ -14,7 +14,7 @@ it.each([{ fault: 'randomKill' }, { hold: undefined }, { amidMessages: 'yes' }])
 it.each([
   ['sameInstance', { fault: 'randomKill', alone: true }, { fault: 'randomKill' }],
   ['sameInstance', { fault: 'killBeforeAck', alone: true }, { fault: 'killAfterAck', alone: true }],
-  ['dueAtStart', { fault: 'killBeforeAck' }, { fault: 'randomKill' }],
+  ['dueAtStart', { fault: 'randomKill' }, { fault: 'killAfterAck' }],
   ['orderly', { fault: 'loseDependencyResponse' }, { fault: 'dependencyOutage' }],
   ['idleClose', { fault: 'dependencyOutage', at: 'idle' }, { fault: 'dependencyOutage' }],
   ['staysOpen', { fault: 'losePublishAck' }, { fault: 'losePublish' }],
