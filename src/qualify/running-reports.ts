@@ -76,8 +76,12 @@ export function lateExpiries(
     const own = unfolded(folded);
     const timesMs = own.map(({ atMs }) => atMs);
     const overdue = ({ first, messages, atMs }: Sighting): number => {
-      // A timer keeps the age with which it was set.
-      const ageMs = maxOf([0, ...agesMs(0, atMs).filter(Number.isFinite)]);
+      // A timer keeps the age with which it was set, until it fires.
+      const timed = periods.filter(
+        ({ facts, fromMs, untilMs }) =>
+          fromMs <= atMs && atMs <= untilMs + facts.maxAgeMs + EXPIRY_GRACE_MS,
+      );
+      const ageMs = maxOf([0, ...timed.map(({ facts }) => facts.maxAgeMs)]);
       const then = own[countBelow(timesMs, atMs - ageMs - EXPIRY_GRACE_MS) - 1];
       if (then === undefined || agesMs(then.atMs, atMs).includes(Infinity)) return 0;
       if (isStruck(then.atMs, atMs) || isHeld(then.atMs, atMs)) return 0;

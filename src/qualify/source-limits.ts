@@ -31,7 +31,7 @@ export function removalOf(expectation: SourcesExpectation, copy: Copy | null): R
   const got = countsBy(all, subjectOf);
   const left = known === null ? got : countsBy(remainingOf(all, known), subjectOf);
   const markers = markersOf(expectation, all.length);
-  const wasFull = periods.some((period) => mayHavePushed(period, all, markers, expectation, known));
+  const full = periods.filter((period) => mayHavePushed(period, all, markers, expectation, known));
   // The marker of one subject also rolls up the others that are merged with it.
   const rollsUp = periods.some((each) => each.facts.allowsRollup || writesMarkers(each));
   const merged = mergedSubjects(
@@ -54,10 +54,12 @@ export function removalOf(expectation: SourcesExpectation, copy: Copy | null): R
       const isDue = ({ facts: { maxAgeMs, maxPerSubject }, untilMs }: LimitPeriod): boolean =>
         (maxAgeMs > 0 && message.sentMs + maxAgeMs - CLOCK_SLACK_MS <= untilMs) ||
         (isBefore(subject) && isReplaced(maxPerSubject));
+      const hasMet = ({ untilMs }: LimitPeriod): boolean =>
+        message.sentMs - CLOCK_SLACK_MS <= untilMs;
       return (
-        (wasFull && isBefore(null)) ||
+        (full.some(hasMet) && isBefore(null)) ||
         (rollsUp && merged.has(subject) && isBefore(subject)) ||
-        periods.some(isDue)
+        periods.filter(hasMet).some(isDue)
       );
     };
   };

@@ -51,6 +51,21 @@ it.each<[string, number, Json, number[], number[]]>([
 });
 
 it.each([
+  [-5_000, 1],
+  [5_000, 0],
+])('messages stay for 20 s, though max_age fell from that to 4 s at %i ms', (setMs, found) => {
+  const sightings = reports((last) => {
+    const messages = Math.min(last, 20);
+    return { first: last - messages + 1, last, messages };
+  });
+  const periods = [
+    { facts: factsOfConfig({ name: 'S', max_age: 20e9 }), fromMs: -9_000, untilMs: setMs },
+    { facts: factsOfConfig({ name: 'S', max_age: 4e9 }), fromMs: setMs, untilMs: Infinity },
+  ];
+  expect(lateExpiries(sightings, periods, new Disturbances())).toHaveLength(found);
+});
+
+it.each([
   [5_000, 1],
   [15_000, 0],
 ])('a full stream stands still, with a max_age from %i ms on', (setMs, found) => {

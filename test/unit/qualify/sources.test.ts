@@ -87,6 +87,42 @@ it('healthy streams pass', () => {
   expect(SEEDS.flatMap((seed) => symptomsOf(seed, [intact, intact]))).toEqual([]);
 });
 
+it.each(['max_msgs', 'max_msgs_per_subject', 'max_bytes'])(
+  'an old %s explains no loss of a later message',
+  (key) => {
+    const selected = Array.from({ length: 30 }, (_, id): Published => {
+      return { id, subject: 'A.a', size: 100_000, sentMs: 1_000 * id, seq: id + 1 };
+    });
+    const factsOf = (count: number) =>
+      factsOfConfig({ name: 'ALL', [key]: key === 'max_bytes' ? 100_100 * count : count });
+    const lostWith = (messages: number): number[] => {
+      const held = new Map(selected.slice(-messages).map((each) => [each.seq!, each]));
+      const report = {
+        first: 31 - messages,
+        last: 30,
+        messages,
+        bytes: 100_100 * messages,
+        atMs: 30_000,
+      };
+      const expectation = {
+        sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
+        periods: [
+          { facts: factsOf(4), fromMs: 0, untilMs: 10_000 },
+          { facts: factsOf(8), fromMs: 10_000, untilMs: 30_000 },
+        ],
+        subjectOf: () => 'A.a',
+        sightings: new Map([['n1', [report]]]),
+        strays: new Map(),
+        hasMarkers: false,
+        dueMs: 30_000,
+      };
+      const { differences } = checkSources(expectation, [{ server: 'n1', held, upTo: Infinity }]);
+      return differences.map(({ amount }) => amount);
+    };
+    expect([lostWith(8), lostWith(4)]).toEqual([[], [15]]);
+  },
+);
+
 it.each(Object.entries(DAMAGES))('%s on one replica is found', (symptom, damage) => {
   for (const seed of SEEDS)
     expect(symptomsOf(seed, [intact, damage]), `seed ${seed}`).toContain(symptom);
