@@ -1761,6 +1761,15 @@ describe('a partition', () => {
     expect(undividedPaths(baseline, pointsOf(baseline, 'partition'))).toEqual(named);
   });
 
+  it('of a relay has a message for the service that feeds it', () => {
+    const publish = { service: 'relay', kind: 'publish', subject: 'out', isLost: false } as const;
+    const steps = [1, 2, 3, 4].map((atMs) => ({ ...publish, label: `${atMs}`, atMs }));
+    const points = pointsOf(baselineOf(ending('aaaa'), {}, { name: 'relay', steps }), 'partition');
+    expect(points.filter(({ amidMessages }) => amidMessages)).toMatchObject([
+      { service: 'relay', at: 'test', nth: 3, hold: 3 },
+    ]);
+  });
+
   it('divides no path if its trial has not passed', () => {
     expect(undividedPaths(baselineOf(ending('aaaa')), [])).toEqual([
       'a partition between two messages of IN',

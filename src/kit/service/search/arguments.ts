@@ -83,8 +83,11 @@ export function checkPoint(point: FaultPoint): void {
     );
   if (point.staysOpen === true && fault !== 'losePublishAck')
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
-  if (point.orderly === true && fault !== 'loseDependencyResponse')
-    throw ruleError('arm', "orderly needs fault: 'loseDependencyResponse'");
+  if (point.orderly === true && !fault.startsWith('loseDependency'))
+    throw ruleError(
+      'arm',
+      "orderly needs fault: 'loseDependencyRequest' or 'loseDependencyResponse'",
+    );
   if (point.begins !== undefined) {
     checkChoice('arm: begins', point.begins, ['beforeResponse', 'afterResponse']);
     if (fault !== 'dependencyOutage' || point.exchange === undefined)

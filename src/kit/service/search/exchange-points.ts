@@ -76,31 +76,33 @@ interface Handler extends Pick<Goal, 'path'> {
 }
 
 /** Only a response shows whether a poll has found something. */
+function canLose(part: ExchangePart, goal: Goal): boolean {
+  return part === 'response' ? goal.isUnanswered !== true : isKnownByRequest(goal);
+}
+
 export function atExchanges(part: ExchangePart): PointFinder {
   return ({ baseline }) =>
     unlessUnused(baseline, (use) =>
       groupsOf(use)
         .flatMap((goals) => ends(goals, EXCHANGES_MAX))
-        .filter((goal) =>
-          part === 'response' ? goal.isUnanswered !== true : isKnownByRequest(goal),
-        ),
+        .filter((goal) => canLose(part, goal)),
     );
 }
 
-/** A client may take an orderly close for that of an idle connection, and repeat its request. */
-export function alsoOrderly(find: PointFinder): PointFinder {
+/** A client may take an orderly close for that of an idle connection, and repeat its request. Or it takes it for a success. */
+export function atResetsAndCloses(part: ExchangePart): PointFinder {
   return (setting) => {
-    const goals = find(setting);
+    const goals = atExchanges(part)(setting);
     if ('cause' in goals) return goals;
-    const answered = usesIn(setting.baseline).flatMap((use) =>
+    const closed = usesIn(setting.baseline).flatMap((use) =>
       groupsOf(use).flatMap((own) =>
         ends(
-          own.filter(({ isUnanswered }) => isUnanswered !== true),
+          own.filter((goal) => canLose(part, goal)),
           OUTAGES_MAX,
         ),
       ),
     );
-    return [...goals, ...goalsWith({ orderly: true }, answered)];
+    return [...goals, ...goalsWith({ orderly: true }, closed)];
   };
 }
 

@@ -120,7 +120,7 @@ export interface FaultPoint {
   readonly dueAtStart?: boolean;
   /** Of `losePublishAck`: only the response is lost, and the connection stays open. Default false. */
   readonly staysOpen?: boolean;
-  /** Of `loseDependencyResponse`: the connection is closed in an orderly way, and not reset. Default false. */
+  /** Of `loseDependencyRequest` and `loseDependencyResponse`: the connection is closed in an orderly way, and not reset. Default false. */
   readonly orderly?: boolean;
   /** Of `dependencyOutage` at `idle` or `ready`, or with `quiet` or `begins: 'afterResponse'`: the dependency closes its connections, and refuses no new one. Default false. */
   readonly idleClose?: boolean;

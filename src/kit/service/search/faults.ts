@@ -15,7 +15,7 @@ import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
 import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
-import { alsoOrderly, atExchanges, forOutages } from './exchange-points.js';
+import { atExchanges, atResetsAndCloses, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -30,7 +30,7 @@ import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import { alsoAfterEachSource } from './late-sources.js';
 import { alsoOnOpenConnection, withEachResponse } from './refusal-points.js';
-import { atRequests } from './request-points.js';
+import { alsoForRelays, atRequests } from './request-points.js';
 import { alsoAmidMessages, amidLameDuck } from './shutdown-points.js';
 import * as work from './work-points.js';
 
@@ -223,11 +223,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'request',
     hits: 'exchange',
-    points: atExchanges('request'),
+    points: atResetsAndCloses('request'),
     effect: dependency.breakExchange,
     proof: dependency.withheld,
     happens:
-      'The connection to a [dependency](service.md#a-database-and-an-http-port) breaks before a request arrives.',
+      'The connection to a [dependency](service.md#a-database-and-an-http-port) is reset before a request arrives. At up to four exchanges of each kind of message, and four others, a second trial (`orderly close`) closes it instead.',
     shows: 'The request was withheld.',
     finds: 'It acknowledges after an error.',
   }),
@@ -235,11 +235,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'response',
     hits: 'exchange',
-    points: alsoOrderly(atExchanges('response')),
+    points: atResetsAndCloses('response'),
     effect: dependency.breakExchange,
     proof: dependency.withheld,
     happens:
-      'A dependency does its work, and the connection is reset before the response arrives. At up to four exchanges of each kind of message, and four others, a second trial (`orderly close`) closes it instead.',
+      'A dependency does its work, and the connection is reset before the response arrives. It also has the trial `orderly close`.',
     shows: 'The dependency had responded.',
     finds: 'It repeats a write whose outcome is unknown.',
   }),
@@ -335,13 +335,15 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   partition: row({
     frame: null,
     hits: 'network',
-    points: idle.alsoWhenIdle(work.duringEachSource, idle.forAnExpiry, withinPaths, atRequests),
+    points: alsoForRelays(
+      idle.alsoWhenIdle(work.duringEachSource, idle.forAnExpiry, withinPaths, atRequests),
+    ),
     effect: cutOff,
     proof: outlasted,
     happens:
       'During the work on each of up to three consumers and subscriptions, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
       'It is also cut off between two messages that the test sends to it, before any if a kind or a path may end early, and while it is idle if its consumer expires within 30 s. ' +
-      'In up to three more trials (`amid messages`), an HTTP request arrives once its connections are broken.',
+      'In up to three more trials (`amid messages`), an HTTP request arrives once its connections are broken. For a service that only publishes, the test sends its last message but one then.',
     shows:
       'Its client made 12 attempts to connect, or a pass names how many it made. An expiring consumer was gone. A pass names the kinds of request that did not arrive then.',
     finds: 'Its client gives up, it stops reading, or its consumer expires.',

@@ -74,6 +74,7 @@ onServers('the search outside NATS', () => {
       ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
+      ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],
       ['loseReply', 'door', 'adds again', 'lost reply of stored'],
       ['killAfterReply', 'door', 'responds first', "subject: 'http.>'"],
     ] as const)('%s finds a service behind a %s that %s', async (fault, client, mistake, says) => {

@@ -6,7 +6,7 @@ import { counted, duration, listed } from '../../../../base/text.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes } from '../../../../io/waits.js';
 import { filtersOf, listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
-import type { Step } from '../../proxy/traffic.js';
+import { inputsIn, type Step } from '../../proxy/traffic.js';
 import type { Service } from '../../service.js';
 import { expiryMsOf, longestExpiryMs } from '../expiry.js';
 import {
@@ -50,8 +50,8 @@ interface Partition extends Observed {
   readonly expiry: Expiry | null;
   /** Whether the server gives up a message of its consumers after some deliveries. */
   readonly limitsDeliveries: boolean;
-  /** With `amidMessages`: the requests that reached it while its connections were refused. */
-  readonly requests?: readonly Step[];
+  /** With `amidMessages`: what reached any service while its connections were refused. */
+  readonly inputs?: readonly Step[] | null;
 }
 
 /** @internal */
@@ -72,7 +72,7 @@ export async function cutOff(on: Injection): Promise<Partition> {
       ? { expiry: await asHarness(outlastConsumers(on)) }
       : {
           expiry: null,
-          requests: await asHarness(outlastClient(on, attempts, connections.length)),
+          inputs: await asHarness(outlastClient(on, attempts, connections.length)),
         };
   const broken = connections.filter(({ isEnded }) => isEnded).length;
   const endedMs = Date.now();
@@ -94,10 +94,18 @@ export async function cutOff(on: Injection): Promise<Partition> {
 /** @internal */
 export function outlasted(partition: Partition, on: Injection): Proof {
   const proof = wasLongEnough(partition, on);
-  const { requests = [] } = partition;
-  if (proof.miss !== null || requests.length === 0) return proof;
-  const text = `${proof.text}, and a request came meanwhile`;
-  return { ...proof, text, tested: requests.map((step) => whileCutOff(step, on.point.hold)) };
+  const { point, service } = on;
+  const { inputs = null } = partition;
+  if (proof.miss !== null || inputs === null) return proof;
+  if (inputs.length === 0)
+    return proved(proof.text, [
+      ...proof.notTested,
+      `new work while ${service.group} is disconnected`,
+    ]);
+  const own = inputs.filter((step) => step.service === service.name);
+  const came = own.length > 0 ? 'a request came' : 'another service got a message';
+  const tested = own.map((step) => whileCutOff(step, point.hold));
+  return { ...proof, text: `${proof.text}, and ${came} meanwhile`, tested };
 }
 
 function wasLongEnough(partition: Partition, { service }: Injection): Proof {
@@ -147,13 +155,13 @@ export function mayStillGiveUp(connections: number, attempts: number): boolean {
 
 /**
  * Nothing arrives for a third of the shortest time. Then connections break, and new ones are refused.
- * Returns the requests that reached the service after that, if one of the test was let through.
+ * Returns what services received once a message of the test was let through; null: none was to be.
  */
 async function outlastClient(
   { service, point, gate, options, parts: { signal, traffic } }: Injection,
   attempts: () => number,
   connections: number,
-): Promise<Step[]> {
+): Promise<Step[] | null> {
   const thirdMs = parsePositiveDuration('partitionFor', options.partitionFor ?? SHORTEST) / 3;
   const untilMs = Date.now() + (options.partitionFor === undefined ? LONGEST_MS : 0);
   const heal = await service.partition();
@@ -165,12 +173,11 @@ async function outlastClient(
   await passes(2 * thirdMs, signal);
   while (mayStillGiveUp(connections, attempts()) && Date.now() < untilMs)
     if (!(await passes(LOOK_EVERY_MS, signal))) break;
-  const requests = traffic.steps
-    .slice(earlier)
-    .filter((step) => step.kind === 'request' && step.service === service.name);
+  const inputs = inputsIn(traffic.steps.slice(earlier));
   await heal();
   accept();
-  return isSent ? requests : [];
+  if (!isAmid) return null;
+  return isSent ? inputs : [];
 }
 
 /** Messages are stored while the consumer is gone. Any instance would keep it alive, so all are cut off. */

@@ -4,8 +4,8 @@ import { createPrng, type Prng } from '../../../../../src/base/prng.js';
 import type { Exchange } from '../../../../../src/kit/service/outside/exchanges.js';
 import type { Baseline } from '../../../../../src/kit/service/search/baseline.js';
 import {
-  alsoOrderly,
   atExchanges,
+  atResetsAndCloses,
   exchangesLeftOut,
   forOutages,
 } from '../../../../../src/kit/service/search/exchange-points.js';
@@ -102,9 +102,7 @@ it('the exchange of a message that ends in a term gets its own point', () => {
 it('a poll outside the handlers gets an orderly close too', () => {
   const prng = createPrng(1);
   const setting = { baseline: baselineOf(trialOf([50], 450, prng)), options: {}, prng };
-  const points = (alsoOrderly(atExchanges('response'))(setting) as Goal[]).map(
-    ({ points }) => points[0]!,
-  );
+  const points = (atResetsAndCloses('response')(setting) as Goal[]).map(({ points }) => points[0]!);
   const [closes, resets] = [true, undefined].map((orderly) =>
     points.filter((each) => each.orderly === orderly),
   );
