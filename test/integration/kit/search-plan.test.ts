@@ -859,6 +859,15 @@ it('equal requests each have the time of their own handler', () => {
   expect(points.map(({ nth }) => nth)).toEqual([2, 2]);
 });
 
+it.each([
+  [2, [4, 5]],
+  [1, []],
+])('with %i kinds, the messages from %j on overtake a redelivery', (kinds, holds) => {
+  const baseline = baselineOf(work([20, 20], 'serial', (at) => at % kinds));
+  const points = pointsOf(baseline, 'killBeforeAck');
+  expect(points.flatMap(({ hold = 0 }) => (hold > 0 && hold < 9 ? hold : []))).toEqual(holds);
+});
+
 it('a partition that meets two kinds in hand stands for neither', () => {
   const baseline = baselineOf(work([20, 20], 'serial', (at) => Number(at === 2)));
   expect(sourcesLeftOut(baseline)).toEqual([
@@ -1204,7 +1213,7 @@ describe('the result', () => {
       ...proved(''),
       later: stepsOf(slow.slice(subject === 'in.created' ? 4 : 9)),
     }));
-    expect(last).toContain('new messages of in.created after 2 faults;');
+    expect(last).toContain('new messages of in.created after 3 faults;');
   });
 
   it('does not take a later message for one of a pattern that matches it too', () => {

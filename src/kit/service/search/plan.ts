@@ -7,6 +7,7 @@ import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers, leavesMessage } from './faults.js';
 import { goalsWith, type Goal } from './goal.js';
 import { withHold } from './holds.js';
+import { overtakenGoals } from './overtaking.js';
 import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { responseOf } from './responses.js';
@@ -43,7 +44,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
     if ('cause' in goals) omitted.push({ fault, ...goals });
     const found = 'cause' in goals ? [] : goals;
     const queued = needsNoHold(fault, options) ? backlogGoals(fault, found, baseline) : [];
-    const planned = [...found, ...queued]
+    const planned = [...found, ...queued, ...overtakenGoals(fault, found, baseline)]
       .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
       .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
     for (const goal of planned) {
