@@ -60,9 +60,14 @@ export async function sendRequest(
       } catch (error) {
         const failure = failureOf(subject, error);
         const seen = seenInError(failure);
-        if (hasNoResponders(failure)) traffic.withoutResponders.add(label);
-        else traffic.withoutResponders.delete(label);
-        return retry || hasNoResponders(failure) ? seen : { value: null };
+        if (hasNoResponders(failure)) {
+          traffic.withoutResponders.add(label);
+          return seen;
+        }
+        traffic.withoutResponders.delete(label);
+        if (!retry) return { value: null };
+        traffic.lateReplies++;
+        return seen;
       }
     });
   await waits.guard(beforeSend('single', subject));

@@ -145,6 +145,8 @@ export class Traffic {
   readonly failedPublishes: { readonly fromMs: number; readonly toMs: number }[] = [];
   /** The replies that the test got. */
   replies = 0;
+  /** The attempts at its requests that got no reply in time, so that lockstep sent them again. */
+  lateReplies = 0;
   /** The labels of its open requests whose latest attempt found nobody. */
   readonly withoutResponders = new Set<string>();
   /** Sees each step before it passes, and returns whether it does. */

@@ -81,6 +81,8 @@ export interface Baseline {
   readonly isOpaque: boolean;
   /** Whether there were more steps than lockstep keeps. */
   readonly isCut: boolean;
+  /** Whether lockstep sent a request of the test again, because its reply was late. */
+  readonly hasRepeats?: boolean;
 }
 
 /** As an API in front of an outbox does, which needs no connection to NATS. */
@@ -178,5 +180,6 @@ export async function observeBaseline(
     streams,
     slowestHandlerMs: maxOf([0, ...handlersMs]),
     isCut: steps.length >= STEPS_MAX,
+    hasRepeats: traffic.lateReplies > 0,
   };
 }

@@ -179,18 +179,16 @@ export class Search {
 
   /** If services use dependencies, a second trial tells which exchanges each kind of message needs. */
   async #runWithoutFault(servers: SharedServers): Promise<TrialRun> {
-    const { progress } = this.#setup;
-    const first = await runTrial(servers, this.#setup, null);
+    const first = await observe(servers, this.#setup, 'without a fault');
     const { baseline } = first;
-    progress.ended(first, 'without a fault');
     if (baseline === null) return first;
     checkIgnored(this.#ignore, baseline);
     const isWanted = this.#planOptions.faults.some(
       (fault) => FAULTS[fault].withholds !== undefined,
     );
     if (!isWanted || baseline.sentByTest === 0 || baseline.dependencies.length === 0) return first;
-    const paced = await runTrial(servers, { ...this.#setup, isPaced: true }, null);
-    progress.ended(paced, 'one message at a time');
+    const setup = { ...this.#setup, isPaced: true };
+    const paced = await observe(servers, setup, 'one message at a time');
     return paced.baseline === null
       ? paced
       : { ...first, baseline: { ...baseline, paced: paced.baseline } };
@@ -269,6 +267,19 @@ export class Search {
     }
     return { point, pin: point && pinLine(point, this.#setup.arm), repeats, failedAgain };
   }
+}
+
+/**
+ * A trial without a fault. A request that lockstep has sent again looks like a duplicate of the test, and gets
+ * points as one. Those meet nothing if a busy machine caused it, so a second trial shows whether it recurs.
+ */
+async function observe(servers: SharedServers, setup: TrialSetup, role: string): Promise<TrialRun> {
+  const first = await runTrial(servers, setup, null);
+  setup.progress.ended(first, role);
+  if (first.baseline?.hasRepeats !== true) return first;
+  const second = await runTrial(servers, setup, null);
+  setup.progress.ended(second, `${role}, again because a reply was late`);
+  return second;
 }
 
 /** Errors: usage. */

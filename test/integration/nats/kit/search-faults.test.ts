@@ -10,6 +10,7 @@ import {
   type SearchReport,
   type ServiceFault,
 } from '../../../../src/index.js';
+import { inputsIn } from '../../../../src/kit/service/proxy/traffic.js';
 import { observeBaseline } from '../../../../src/kit/service/search/baseline.js';
 import type { Proof } from '../../../../src/kit/service/search/injection.js';
 import { Stock } from '../../../../src/kit/service/search/stock.js';
@@ -577,6 +578,29 @@ onServers('the faults of the search', () => {
       const { verdict, failure, lines } = await searches.search(test, { only: ['killAfterReply'] });
       expect([verdict, failure]).toEqual(['unknown', null]);
       expect(lines.join('\n')).toContain('await nats.settled() before the checks');
+    });
+
+    it('a request that lockstep repeats in only the first trial gets no points as a duplicate', async ({
+      expect,
+    }) => {
+      let count = 0;
+      const test: SearchedTest = async ({ nats }) => {
+        await nats.stream(JOBS);
+        const env = { BOOKS: `${nats.dir}/books` };
+        const service = await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        const { traffic } = nats.parts;
+        for (const id of IDS) await nats.request('ask', id, { timeout: '10s' });
+        if (++count === 1) {
+          await service.freeze();
+          const reply = nats.request('ask', 'e');
+          await expect.poll(() => inputsIn(traffic.steps).length).toBeGreaterThan(IDS.length + 1);
+          service.thaw();
+          await reply;
+        } else await nats.request('ask', 'e', { timeout: '10s' });
+        await nats.settled();
+      };
+      const { verdict, trials } = await searches.search(test, { only: ['loseReply'] });
+      expect([verdict, trials.map(({ point }) => point?.nth)]).toEqual(['ok', [undefined, 2]]);
     });
 
     it('a stream with another name in each trial ends the search at its first point', async () => {
