@@ -6,6 +6,9 @@ import { drawService } from '../../../tools/drawn-services/draw.js';
 import { searchService } from '../../../tools/drawn-services/search.js';
 import { isRight } from '../../../tools/drawn-services/verdict.js';
 
+/** The search of a correct service takes four minutes on a quiet machine, and each trial has a limit of its own. */
+const LIMIT_MS = 20 * 60_000;
+
 const searches = new Searches();
 afterAll(() => searches[Symbol.dispose]());
 
@@ -18,5 +21,6 @@ onServers('drawn services', () => {
       const answer = await searchService(service, { outDir: searches.onOneServer().outDir });
       expect(isRight(service, answer), answer.text).toBe(true);
     },
+    LIMIT_MS,
   );
 });
