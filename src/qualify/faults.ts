@@ -26,6 +26,8 @@ import { untilWorking } from './upgrade-wait.js';
 /** How long a fault that is due waits for its target, and a step-down for another leader. */
 const TARGET_WAIT_MS = 90_000;
 const STEP_MS = 5;
+/** A fault without an end of its own lasts for the scenario's duration, and this long after the last fault. */
+const OPEN_ENDED_MIN_MS = 2_000;
 
 export interface FaultOutcome {
   readonly id: string;
@@ -54,7 +56,10 @@ export interface FaultOutcome {
 }
 
 export interface ScheduleOptions {
-  readonly plan: Pick<StreamsPlan, 'faults' | 'seed' | 'servers' | 'placeOf' | 'stallAtMostMs'>;
+  readonly plan: Pick<
+    StreamsPlan,
+    'faults' | 'seed' | 'servers' | 'placeOf' | 'stallAtMostMs' | 'durationMs'
+  >;
   readonly bed: Testbed;
   readonly admin: JetStreamAdmin;
   readonly monitor: ClusterMonitor;
@@ -140,8 +145,12 @@ export class FaultSchedule {
       }),
     );
     await until(() => this.#injector.isIdle, signal);
+    const leftMs = Math.max(OPEN_ENDED_MIN_MS, this.#options.plan.durationMs - this.#now());
+    if (this.#injector.isDisturbed) await passes(leftMs, signal);
     if (signal.aborted) return;
     await this.#injector.healAll();
+    for (const { outcome, atMs } of this.#progress.values())
+      if (atMs !== null && lasts(outcome)) outcome.forMs ??= Math.round(this.#now() - atMs);
     this.#options.disturbances.releaseAll(Date.now());
   }
 

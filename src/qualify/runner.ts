@@ -11,7 +11,7 @@ import { complaintOf } from '../nats/servers/monitor.js';
 import type { Reason } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
 import { Testbed, type ServerSetup } from '../testbed/testbed.js';
-import { isQueue, originsOf } from './config.js';
+import { isQueue, originsOf, refusingLimits } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
 import { Backlog, keepsBacklog } from './backlog.js';
 import { Blocks } from './blocks.js';
@@ -34,6 +34,8 @@ const FIRST_MESSAGE_WITHIN_MS = 60_000;
 const TAIL_MS = 2_000;
 /** A fault meets the messages that were stored within this time before it. */
 const UNDER_WAY_MS = 2_000;
+/** The load goes on for up to this long if an election has outlasted it. */
+const OVERTIME_MS = 10_000;
 
 export type RunPhase = 'starting' | 'publishing' | 'checking';
 
@@ -303,21 +305,28 @@ export class Runner {
         ),
     );
     let faultsFromMs: number;
+    const lacksWrites = ({ publisher }: TestedStream): boolean => {
+      const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
+      const dueMs = Math.max(firstMs, this.#disturbances.lastUpsetMs - UNDER_WAY_MS);
+      return firstMs < Infinity && (publisher.loadStoredMs ?? 0) < dueMs;
+    };
     try {
       await unlessAborted(Promise.all(started), signal);
       faultsFromMs = Date.now();
       this.events.add({ kind: 'firstDelivery' });
       const faults = schedule.run(signal).then(() => passes(TAIL_MS, signal));
       await Promise.all([faults, passes(this.#plan.durationMs, signal)]);
+      const awaited = origins.filter(({ config }) => refusingLimits(config).size === 0);
+      await poll(
+        { withinMs: OVERTIME_MS, everyMs: POLL_MS },
+        () => signal.aborted || !awaited.some(lacksWrites),
+      );
     } finally {
       stop.abort();
     }
     await unlessAborted(Promise.all(publishing), signal);
     Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
-    const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
-    const dueMs = Math.max(firstMs, this.#disturbances.lastUpsetMs - UNDER_WAY_MS);
-    for (const { publisher, untested } of firstMs < Infinity ? streams : [])
-      if ((publisher.loadStoredMs ?? 0) < dueMs) untested.push(SKIPPABLE.writes);
+    for (const { untested } of streams.filter(lacksWrites)) untested.push(SKIPPABLE.writes);
   }
 
   readonly #noteWait = (stream: string, seen: string | null): void => {

@@ -86,6 +86,11 @@ export class ServerInjector {
     return this.#lifecycle.active.length === 0 && !servers.some((each) => each.isInTransition);
   }
 
+  /** Whether a server is down, frozen or cut off by a fault. */
+  get isDisturbed(): boolean {
+    return this.#downtimes.size + this.#lasting.size > 0;
+  }
+
   /**
    * Returns false if the fault has nothing to act on at this moment. An event has its outcome. On
    * lockstep's own servers, its effect begins before this call returns.

@@ -21,6 +21,7 @@ import {
   EMPTIED,
   INFO,
   SEVERAL_BLOCKS,
+  SKIPPABLE,
 } from '../../../../src/qualify/untested.js';
 import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
 import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
@@ -507,6 +508,23 @@ onServers('the readings of a stream', () => {
     expect(summary.streams[0]!.symptom).toBe('misreported');
     expect(summary.notTestedByStream['S']).not.toContain(INFO);
     expect(summary.notTestedByStream['JOBS']).toContain(INFO);
+  });
+
+  it('keep a killed server down for the duration, if nothing restarts it', async () => {
+    const faults = [{ kill: 'r1', at: '1ms' }];
+    const streams = [{ config: { name: 'S' } }];
+    const { summary } = await runHarmed({ servers: 1, duration: '4s', streams, faults });
+    const { atMs, forMs } = summary.faults[0]!;
+    expect(summary.verdict).toBe('held');
+    expect(atMs! + forMs!).toBeGreaterThanOrEqual(4_000);
+  });
+
+  it('keep publishing until an election is over', async () => {
+    const faults = [{ kill: 'leader', at: '1ms', restartAfter: '1ms' }];
+    const streams = [{ config: { name: 'S', num_replicas: 3 }, publish: { rate: 5 } }];
+    const { summary } = await runHarmed({ streams, faults });
+    expect(summary.verdict).toBe('held');
+    expect(summary.notTestedByStream['S']).not.toContain(SKIPPABLE.writes);
   });
 
   it('do not wait for the follower of a single replica', async () => {
