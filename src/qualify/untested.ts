@@ -166,6 +166,9 @@ export function untestedOf(
     const read = result?.consumers ?? [];
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault)),
+      ...(consumers.some(isMoved) ? consumers.filter((each) => !isMoved(each)) : []).map(
+        (each) => `a step-down of the consumer ${each.name}`,
+      ),
       ...idle.map(({ id }) => `the update ${id} (it changed nothing)`),
       isAlone && SINGLE_REPLICA,
       replicasOf(config) > 1 && !wasDeposed && DEPOSING,

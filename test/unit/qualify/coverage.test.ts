@@ -211,7 +211,10 @@ describe('not tested', () => {
   it('is a step-down that only one of two consumers met', () => {
     const streams = [{ ...A, consumers: ['books', 'mail'] }];
     const topics = untested(streams, [[{ consumerStepDown: 'books' }, 'A']]);
-    expect(topics.get('A')).toContain('consumerStepDown');
+    expect(topics.get('A')!.filter((each) => /consumer(StepDown| \w+)$/.test(each))).toEqual([
+      'consumerStepDown',
+      'a step-down of the consumer mail',
+    ]);
   });
 
   it('is what an info file shows of the real stream', () => {
