@@ -88,10 +88,9 @@ function repetitionsOf({ where, fault }: FaultSource): number {
 function firstOf({ where, fault, replicas }: FaultSource, id: string): Trigger {
   const given = (['at', 'when', 'after'] as const).filter((known) => fault[known] !== undefined);
   const isFrom = fault.when?.moment !== undefined && given.join() === 'at,when';
-  if (given.length !== 1 && !isFrom) {
-    const found = given.length === 0 ? 'no trigger' : given.join(' and ');
-    throw usageError(where, found, 'exactly one of at, when, after');
-  }
+  if (given.length === 0) throw ruleError(where, 'it has no trigger: write one, such as at: 2s');
+  if (given.length > 1 && !isFrom)
+    throw usageError(where, given.join(' and '), 'exactly one of at, when, after');
   if (fault.within !== undefined && fault.when === undefined) {
     throw ruleError(`${where}.within`, 'it needs when, the state to wait for');
   }

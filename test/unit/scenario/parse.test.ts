@@ -308,7 +308,7 @@ describe('scenario: where it is wrong', () => {
     [
       'a part that is missing: the innermost around it',
       'faults:\n  - { stepDown: leader, at: 1s }\n  - { freeze: leader }',
-      '6: faults[1]: "no trigger" is not exactly one of at, when, after',
+      '6: faults[1]: it has no trigger: write one, such as at: 2s',
     ],
     [
       'behind an alias: where that was written',

@@ -106,7 +106,7 @@ describe('faults: kinds, targets, parameters', () => {
 
 describe('faults: triggers', () => {
   it.each<[string, object, string]>([
-    ['none', {}, ': "no trigger" is not exactly one of at, when, after'],
+    ['none', {}, ': it has no trigger: write one, such as at: 2s'],
     [
       'two',
       { at: '1s', when: { term: 2 } },
