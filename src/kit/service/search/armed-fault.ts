@@ -49,7 +49,7 @@ const FOR_EARLIER_INPUTS = { withinMs: 10_000, everyMs: 20 };
 const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 /** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
-const AWAIT_IT = 'await nats.settled() before the checks';
+const AWAIT_IT = 'await nats.settled() before the checks, and again after a request that they send';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
 export interface Expected extends Pick<

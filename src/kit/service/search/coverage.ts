@@ -358,7 +358,7 @@ export class Coverage {
         (each) => each.subject !== subject || each.consumer !== consumer,
       );
       return isWider
-        ? `${siteText(planned)} by itself, because its name differs between trials`
+        ? `some points at ${siteText(planned)} (it came too late for them, or under another name)`
         : [];
     });
   }
