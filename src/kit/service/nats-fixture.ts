@@ -100,6 +100,8 @@ export class NatsFixture implements AsyncDisposable {
   #pacer: Pacer | null = null;
   /** Calls of `request` that are not over. */
   #requesting = 0;
+  /** The same for `settled`. */
+  #settling = 0;
 
   private constructor(place: Place, traffic: Traffic, proxies: ClientProxies) {
     const { bed, settings } = place;
@@ -123,6 +125,7 @@ export class NatsFixture implements AsyncDisposable {
         if (position === 'single') traffic.sentSingly++;
         if (position === 'last' && number <= STEPS_MAX) traffic.listEnds.add(number);
         await this.#armed?.beforeSend(position, stream === undefined ? null : { stream, subject });
+        traffic.sentMs = Date.now();
         return number;
       },
       requestTimeout: () => {
@@ -289,7 +292,9 @@ export class NatsFixture implements AsyncDisposable {
       busyWith: () => this.#busyWith(),
       consumer: ({ stream, name }) => this.#stream(stream).consumer(name),
     };
-    return this.parts.waits.add('settled', settle(test, options).then(this.onSettled));
+    this.#settling++;
+    const settling = settle(test, options).finally(() => this.#settling--);
+    return this.parts.waits.add('settled', settling.then(this.onSettled));
   }
 
   /**
@@ -312,6 +317,7 @@ export class NatsFixture implements AsyncDisposable {
       servers: this.#servers,
       stream: (name: string) => this.#stream(name),
       sending: () => this.#sending,
+      isSettling: () => this.#settling > 0,
     };
     const armed = new ArmedFault(point, options, target, expected);
     if (armed.needsPacing) this.pace();

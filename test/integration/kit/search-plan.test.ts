@@ -548,7 +548,7 @@ it('kills also meet the first and the last ack, unless a recovery has to follow'
   const baseline = baselineOf(work([20, 20], 'serial', () => 0));
   const places = (fault: ServiceFault, arm = {}): unknown[] =>
     planSearch(baseline, { ...optionsOf(fault), arm }).trials.map(({ point }) => point.nth);
-  expect(places('killBeforeAck', { redelivery: 'ackWait' })).toEqual([3, 1]);
+  expect(places('killBeforeAck', { redelivery: 'ackWait' })).toEqual([3, 3, 1]);
   expect(places('killAfterAck')).toEqual([3, 4, 5, 10]);
   expect(places('killAfterAck', { recoverWithin: '5s' })).toEqual([3, 4, 5]);
 });
@@ -861,7 +861,7 @@ it('equal requests each have the time of their own handler', () => {
 
 it.each([
   [2, [4, 5]],
-  [1, []],
+  [1, [4]],
 ])('with %i kinds, the messages from %j on overtake a redelivery', (kinds, holds) => {
   const baseline = baselineOf(work([20, 20], 'serial', (at) => at % kinds));
   const points = pointsOf(baseline, 'killBeforeAck');
@@ -1770,12 +1770,12 @@ describe('a partition', () => {
     expect(undividedPaths(baseline, pointsOf(baseline, 'partition'))).toEqual(named);
   });
 
-  it('of a relay has a message for the service that feeds it', () => {
+  it('of a relay has messages for the service that feeds it', () => {
     const publish = { service: 'relay', kind: 'publish', subject: 'out', isLost: false } as const;
     const steps = [1, 2, 3, 4].map((atMs) => ({ ...publish, label: `${atMs}`, atMs }));
     const points = pointsOf(baselineOf(ending('aaaa'), {}, { name: 'relay', steps }), 'partition');
     expect(points.filter(({ amidMessages }) => amidMessages)).toMatchObject([
-      { service: 'relay', at: 'test', nth: 3, hold: 3 },
+      { service: 'relay', at: 'test', nth: 2, hold: 2 },
     ]);
   });
 

@@ -131,6 +131,8 @@ export class Traffic {
   /** The test's own messages since its first service started, and those that were not in a list. */
   sentByTest = 0;
   sentSingly = 0;
+  /** When the latest of them went out. */
+  sentMs = 0;
   /** The subjects of the first of them. */
   readonly sends: string[] = [];
   /** The numbers of those that ended a list. */

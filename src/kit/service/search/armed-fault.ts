@@ -120,6 +120,7 @@ export class ArmedFault {
       point,
       options,
       target,
+      gate: this.#gate,
       recovery: this.recovery,
       circumstances: this.circumstances,
       slowestHandlerMs: expected?.slowestHandlerMs ?? null,

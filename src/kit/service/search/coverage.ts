@@ -36,6 +36,7 @@ import type { PlanOptions, SearchPlan } from './plan.js';
 import { pointText } from './point-text.js';
 import { mixedPublishes, unwokenRelays } from './publish-sites.js';
 import { shortRefusals } from './refusal-points.js';
+import { relaysLeftOut } from './relay-points.js';
 import type { OmittedFault, Trial } from './report.js';
 import { requestsLeftOut } from './request-points.js';
 import { groupBy, siteText } from './sites.js';
@@ -233,6 +234,7 @@ export class Coverage {
       ...sourcesLeftOut(this.#baseline!),
       ...undividedPaths(this.#baseline!, this.#passed),
       ...requestsLeftOut(this.#baseline!, this.#tested),
+      ...relaysLeftOut(this.#baseline!, this.#tested),
     ];
   }
 

@@ -33,6 +33,8 @@ export interface RedeliveryRules {
   readonly awaitsReports: boolean;
   /** Whether messages that were not delivered yet go first. */
   readonly letsNewerPass: boolean;
+  /** Whether the test is about to send further messages, which may be for this stream. */
+  readonly isFed: (stream: string) => boolean;
   /** Whether the fault goes on, so that the cause of a nak may too. */
   readonly isAmidFault: () => boolean;
   /** Whether a consumer of this stream has to do without help for now. */
@@ -52,6 +54,7 @@ export async function redeliverEarly(
     slowestHandlerMs,
     awaitsReports,
     letsNewerPass,
+    isFed,
     isAmidFault,
     isOnItsOwn,
     onWait,
@@ -76,7 +79,8 @@ export async function redeliverEarly(
       // The ack of a later message would cover the pending ones, so they have to come first.
       const isCumulative = config['ack_policy'] === 'all';
       if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
-      const isOvertaken = letsNewerPass && !isCumulative && hasNewerToDeliver(info);
+      const hasNewer = hasNewerToDeliver(info) || (isFed(stream) && !isFull(info));
+      const isOvertaken = letsNewerPass && !isCumulative && hasNewer;
       if (isOvertaken && Date.now() < fromMs + NEWER_FIRST_MS) continue;
       const mayWait = letsNewerPass && !isCumulative && Date.now() < fromMs + OTHER_STAGES_MS;
       if (mayWait && services.some((each) => worksElsewhere(each, consumer, consumers, fromMs)))
@@ -144,7 +148,10 @@ function worksElsewhere(
 
 /** Such a consumer only waits for its reader, and after a real crash those messages overtake the pending ones. */
 function hasNewerToDeliver(info: Json): boolean {
+  return numberOf(info['num_pending']) > 0 && !isFull(info);
+}
+
+function isFull(info: Json): boolean {
   const slots = numberOf(objectOf(info['config'])['max_ack_pending']);
-  const isFull = slots > 0 && numberOf(info['num_ack_pending']) >= slots;
-  return numberOf(info['num_pending']) > 0 && !isFull;
+  return slots > 0 && numberOf(info['num_ack_pending']) >= slots;
 }

@@ -45,6 +45,8 @@ interface Use {
   readonly dependency: string;
   /** For each path of each kind of message that needs it, in the order of the exchanges. */
   readonly handlers: readonly (readonly Goal[])[];
+  /** The same for the first message of a path, if it needs more exchanges than a typical one. */
+  readonly firsts: readonly (readonly Goal[])[];
   /** The names of those paths. */
   readonly needing: readonly string[];
   readonly background: readonly Goal[];
@@ -88,6 +90,16 @@ export function atExchanges(part: ExchangePart): PointFinder {
         .filter((goal) => canLose(part, goal)),
     );
 }
+
+/** The first message may create what the others find, as an account. Its other exchanges only connect, so it gets just the kills. */
+export const forKills: PointFinder = (setting) => {
+  const goals = atExchanges('response')(setting);
+  if ('cause' in goals) return goals;
+  const firsts = usesIn(setting.baseline)
+    .flatMap((use) => use.firsts.flatMap((own) => ends(own, EXCHANGES_MAX)))
+    .filter((goal) => canLose('response', goal));
+  return [...goals, ...firsts.map((goal) => ({ ...goal, mayNotRecur: true }))];
+};
 
 /** A client may take an orderly close for that of an idle connection, and repeat its request. Or it takes it for a success. */
 export function atResetsAndCloses(part: ExchangePart): PointFinder {
@@ -272,6 +284,7 @@ function usesIn(baseline: Baseline): Use[] {
         service,
         dependency,
         handlers,
+        firsts: paths.flatMap(firstOf).map((each) => handlerGoals(each, polls, where)),
         needing: paths.filter(needsAny).map(({ of }) => of),
         background,
         ...loaded,
@@ -468,6 +481,13 @@ function longestOf(handler: Handler): Handler[] {
   );
   return longest.own.length > handler.typical.own.length
     ? [{ ...handler, typical: longest, usual: [longest] }]
+    : [];
+}
+
+function firstOf(handler: Handler): Handler[] {
+  const first = handler.all[0]!;
+  return first.own.length > handler.typical.own.length
+    ? [{ ...handler, typical: first, usual: [first] }]
     : [];
 }
 

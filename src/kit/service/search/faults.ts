@@ -15,7 +15,7 @@ import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
 import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
-import { atExchanges, atResetsAndCloses, forOutages } from './exchange-points.js';
+import { atResetsAndCloses, forKills, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -30,7 +30,8 @@ import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import { alsoAfterEachSource } from './late-sources.js';
 import { alsoOnOpenConnection, withEachResponse } from './refusal-points.js';
-import { alsoForRelays, atRequests } from './request-points.js';
+import { alsoForRelays } from './relay-points.js';
+import { atRequests } from './request-points.js';
 import { alsoAmidMessages, amidLameDuck } from './shutdown-points.js';
 import * as work from './work-points.js';
 
@@ -247,7 +248,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'response',
     hits: 'process',
-    points: atExchanges('response'),
+    points: forKills,
     effect: kill,
     proof: dependency.withheld,
     happens: 'A dependency does its work, and the service is killed before it hears of that.',
@@ -343,9 +344,9 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     happens:
       'During the work on each of up to three consumers and subscriptions, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
       'It is also cut off between two messages that the test sends to it, before any if a kind or a path may end early, and while it is idle if its consumer expires within 30 s. ' +
-      'In up to three more trials (`amid messages`), an HTTP request arrives once its connections are broken. For a service that only publishes, the test sends its last message but one then.',
+      'In up to three more trials (`amid messages`), an HTTP request arrives once its connections are broken. A service that only publishes gets one for each of up to three kinds, and the test then goes on sending.',
     shows:
-      'Its client made 12 attempts to connect, or a pass names how many it made. An expiring consumer was gone. A pass names the kinds of request that did not arrive then.',
+      'Its client made 12 attempts to connect, or a pass names how many it made. An expiring consumer was gone. A pass names the kinds of request that did not arrive then, and the kinds that a relay did not publish first afterwards.',
     finds: 'Its client gives up, it stops reading, or its consumer expires.',
   }),
   serverRestart: row({

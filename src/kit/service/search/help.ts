@@ -8,12 +8,16 @@ import type { Circumstances } from './circumstances.js';
 import { redeliverEarly } from './early-redelivery.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { isOutage } from './faults.js';
+import type { Gate } from './gate.js';
 import type { FaultTarget } from './injection.js';
 import { newInputsIn } from './paths.js';
 import type { Recovery } from './recovery.js';
 
 /** For this time after a fault, a service with `AckAll` can take later work first. */
 const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
+
+/** A test that is silent for longer has sent its last message. */
+const TEST_PAUSE_MS = 3_000;
 
 /** These lead a handler to its two ends with an error: a call has failed, or its retry finds the work done. */
 const LEAVE_TIMERS: readonly ServiceFault[] = ['dependencyOutage', 'loseDependencyResponse'];
@@ -23,6 +27,7 @@ interface Helped {
   readonly point: FaultPoint;
   readonly options: ArmOptions;
   readonly target: FaultTarget;
+  readonly gate: Gate;
   readonly recovery: Recovery;
   readonly circumstances: Circumstances;
   /** Null: not known. */
@@ -77,6 +82,7 @@ export class Help {
       slowestHandlerMs,
       awaitsReports: redelivery !== 'early' && LEAVE_TIMERS.includes(point.fault),
       letsNewerPass: point.dueAtStart !== true,
+      isFed: (stream) => this.#isFed(stream),
       isAmidFault: () => point.fault === 'rollingRestart' && recovery.endedMs === Infinity,
       isOnItsOwn: (stream, isCumulative) => this.#isOnItsOwn(stream, isCumulative),
       onWait: redelivery === 'early' ? null : (reason) => void (circumstances.remark = reason),
@@ -99,6 +105,13 @@ export class Help {
     const helped = new Set(circumstances.earlyDeliveries.map(sourceKey));
     const slow = recovery.slowerThan(this.limitMs);
     return slow.map(sourceKey).every((key) => helped.has(key) && !fed.has(key)) ? slow[0]! : null;
+  }
+
+  #isFed(stream: string): boolean {
+    const { target, gate } = this.#helped;
+    const mayPause =
+      !target.isSettling() && Date.now() < target.parts.traffic.sentMs + TEST_PAUSE_MS;
+    return gate.waiting === 0 && (mayPause || target.stream(stream).isPublishing);
   }
 
   #isOnItsOwn(stream: string, isCumulative: boolean): boolean {

@@ -22,6 +22,8 @@ export interface FaultTarget {
   readonly stream: (name: string) => Stream;
   /** How many calls of `publish`, `request` and `fetch` are not over. */
   readonly sending: () => number;
+  /** Whether the test awaits `settled()`. */
+  readonly isSettling: () => boolean;
 }
 
 /** @internal */

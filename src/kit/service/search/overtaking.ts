@@ -1,16 +1,13 @@
 /** A redelivery can undo the message that followed it, as "created" does after "deleted". */
-import { sourceKey } from '../proxy/in-hand.js';
-import { inputsIn } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { ServiceFault } from './fault-point.js';
 import type { Goal } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { numbersOf } from './sends.js';
-import { sitesIn } from './sites.js';
 
 /**
  * The messages that a killed service had fetched come again in their order, and only those that were
- * held back overtake them. So for a consumer with several kinds, these goals hold back all later ones.
+ * held back overtake them. So these goals hold back all later ones.
  */
 export function overtakenGoals(
   fault: ServiceFault,
@@ -25,9 +22,8 @@ export function overtakenGoals(
     const service = services.find(({ name }) => name === point.service)!;
     const struck = inputAt(point, service, streams);
     if (struck === undefined || path !== undefined || point.dueAtStart === true) return [];
-    const own = inputsIn(service.steps).filter((step) => sourceKey(step) === sourceKey(struck));
     const hold = (numberOf(struck) ?? Infinity) + 1;
     const isNew = hold < (withHold(point, baseline).hold ?? sentByTest);
-    return isNew && sitesIn(own, streams).length > 1 ? { points: [{ ...where, hold }] } : [];
+    return isNew ? { points: [{ ...where, hold }] } : [];
   });
 }

@@ -1,13 +1,11 @@
-/** HTTP requests and the rows of an outbox reach a service that is cut off from NATS, and meet the code for a client that knows it. */
-import { HTTP, inputsIn, type Step } from '../proxy/traffic.js';
+/** HTTP requests reach a service that is cut off from NATS, and meet the code for a client that knows it. */
+import { HTTP, type Step } from '../proxy/traffic.js';
 import { atRestBefore, lastForEachSource } from './between-messages.js';
 import type { Baseline, KnownService } from './baseline.js';
-import type { PointFinder } from './goal.js';
 import type { Choice } from './idle-points.js';
 import { allPathsOf, mayShowNoHarm, type Path } from './paths.js';
 import { numbersOf } from './sends.js';
 import { withoutIds } from './sites.js';
-import { clientsIn } from './work-points.js';
 
 /** Each costs a long outage. */
 const PATHS_MAX = 3;
@@ -23,25 +21,6 @@ export const atRequests: Choice = (_early, service, baseline) => {
     .slice(0, PATHS_MAX)
     .map((number) => ({ ...atRestBefore(number, service, baseline), amidMessages: true }));
 };
-
-/** A service that only publishes may get its work from another one, through a database. */
-export function alsoForRelays(find: PointFinder): PointFinder {
-  return (setting) => {
-    const goals = find(setting);
-    if ('cause' in goals) return goals;
-    const { baseline } = setting;
-    const number = baseline.sentByTest - 1;
-    const relays = clientsIn(baseline).filter(
-      ({ steps, sentBefore = 0 }) =>
-        steps.length > 0 && inputsIn(steps).length === 0 && number > sentBefore,
-    );
-    const points = relays.map((relay) => ({
-      ...atRestBefore(number, relay, baseline),
-      amidMessages: true,
-    }));
-    return [...goals, ...points.map((point) => ({ points: [point] }))];
-  };
-}
 
 /**
  * The paths whose requests no partition has met in this way, in words.
@@ -62,9 +41,13 @@ export function whileCutOff({ subject }: Step, number = 0): string {
   return `request ${number} to ${withoutIds(subject)} during a partition`;
 }
 
+export function isRead({ subject }: Step): boolean {
+  return /^http\.(GET|HEAD)\b/.test(subject);
+}
+
 /** Those that write come first. */
 function requestPaths(service: KnownService, baseline: Baseline): Path[] {
-  const rankOf = ({ steps }: Path): number => Number(/^http\.(GET|HEAD)\b/.test(steps[0]!.subject));
+  const rankOf = ({ steps }: Path): number => Number(isRead(steps[0]!));
   return (service.isUnconnected ? [] : allPathsOf(service, baseline))
     .filter(({ steps, ends }) => steps[0]!.subscription === HTTP && !ends.some(mayShowNoHarm))
     .sort((one, other) => rankOf(one) - rankOf(other));

@@ -4,9 +4,10 @@ import { numberOf, objectOf } from '../../../../base/json.js';
 import { plain } from '../../../../base/one-line.js';
 import { counted, duration, listed } from '../../../../base/text.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
-import { passes } from '../../../../io/waits.js';
+import { passes, poll } from '../../../../io/waits.js';
 import { filtersOf, listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
-import { inputsIn, type Step } from '../../proxy/traffic.js';
+import { inputsIn, type Step, type TimedStep } from '../../proxy/traffic.js';
+import { QUIET_MS } from '../../quiet.js';
 import type { Service } from '../../service.js';
 import { expiryMsOf, longestExpiryMs } from '../expiry.js';
 import {
@@ -18,6 +19,7 @@ import {
   type Observed,
   type Proof,
 } from '../injection.js';
+import { putOff } from '../relay-points.js';
 import { whileCutOff } from '../request-points.js';
 import { isFor, lastSeqOf } from './downtime.js';
 
@@ -32,6 +34,9 @@ const LOOK_EVERY_MS = 200;
 const NOTICES_WITHIN_MS = 500;
 /** A new consumer may begin at the last message, and the service may ignore some kinds. */
 const FURTHER = { messages: 3, withinMs: 1_500 };
+const NEXT_MESSAGE_MS = 20;
+/** For a relay to connect again, and to publish what has piled up. */
+const TO_CATCH_UP = { withinMs: 15_000, everyMs: 50 };
 
 interface Expiry {
   /** The consumers that were to expire, and those that have not. */
@@ -50,8 +55,8 @@ interface Partition extends Observed {
   readonly expiry: Expiry | null;
   /** Whether the server gives up a message of its consumers after some deliveries. */
   readonly limitsDeliveries: boolean;
-  /** With `amidMessages`: what reached any service while its connections were refused. */
-  readonly inputs?: readonly Step[] | null;
+  /** With `amidMessages`: the requests that reached it while its connections were refused, or else what it published for that time. */
+  readonly work: readonly Step[] | null;
 }
 
 /** @internal */
@@ -67,15 +72,13 @@ export async function cutOff(on: Injection): Promise<Partition> {
     );
     return maxOf(refused);
   };
-  const outcome =
-    point.at === 'idle'
-      ? { expiry: await asHarness(outlastConsumers(on)) }
-      : {
-          expiry: null,
-          inputs: await asHarness(outlastClient(on, attempts, connections.length)),
-        };
+  const expiry = point.at === 'idle' ? await asHarness(outlastConsumers(on)) : null;
+  const requests =
+    expiry === null ? await asHarness(outlastClient(on, attempts, connections.length)) : null;
   const broken = connections.filter(({ isEnded }) => isEnded).length;
   const endedMs = Date.now();
+  const tries = attempts();
+  const work = requests?.length === 0 ? await catchUp(on, fromMs) : requests;
   const limitsDeliveries = on.parts.traffic.createdConsumers.some(
     ({ stream, name, info }) =>
       service.proxies.observer.reads(stream, name) &&
@@ -85,8 +88,9 @@ export async function cutOff(on: Injection): Promise<Partition> {
     endedMs,
     lengthMs: endedMs - fromMs,
     broken,
-    attempts: attempts(),
-    ...outcome,
+    attempts: tries,
+    expiry,
+    work,
     limitsDeliveries,
   };
 }
@@ -95,17 +99,19 @@ export async function cutOff(on: Injection): Promise<Partition> {
 export function outlasted(partition: Partition, on: Injection): Proof {
   const proof = wasLongEnough(partition, on);
   const { point, service } = on;
-  const { inputs = null } = partition;
-  if (proof.miss !== null || inputs === null) return proof;
-  if (inputs.length === 0)
-    return proved(proof.text, [
-      ...proof.notTested,
-      `new work while ${service.group} is disconnected`,
-    ]);
-  const own = inputs.filter((step) => step.service === service.name);
-  const came = own.length > 0 ? 'a request came' : 'another service got a message';
-  const tested = own.map((step) => whileCutOff(step, point.hold));
-  return { ...proof, text: `${proof.text}, and ${came} meanwhile`, tested };
+  const { work } = partition;
+  if (proof.miss !== null || work === null) return proof;
+  if (work.length === 0)
+    return { ...proof, text: `${proof.text}, and no work was seen for that time` };
+  const isRelay = work[0]!.kind === 'publish';
+  const came = isRelay
+    ? `it then published ${counted(work.length, 'message')}`
+    : 'a request came meanwhile';
+  // The others may have queued behind the first.
+  const tested = isRelay
+    ? putOff(work[0]!, service.group)
+    : work.map((step) => whileCutOff(step, point.hold));
+  return { ...proof, text: `${proof.text}, and ${came}`, tested };
 }
 
 function wasLongEnough(partition: Partition, { service }: Injection): Proof {
@@ -155,7 +161,7 @@ export function mayStillGiveUp(connections: number, attempts: number): boolean {
 
 /**
  * Nothing arrives for a third of the shortest time. Then connections break, and new ones are refused.
- * Returns what services received once a message of the test was let through; null: none was to be.
+ * With `amidMessages` the test's messages then pass, until one reaches the service. Returns those that did; null: none was to.
  */
 async function outlastClient(
   { service, point, gate, options, parts: { signal, traffic } }: Injection,
@@ -169,15 +175,42 @@ async function outlastClient(
   const accept = service.proxies.reject();
   const isAmid = point.amidMessages === true && (await passes(NOTICES_WITHIN_MS, signal));
   const { length: earlier } = traffic.steps;
-  const isSent = isAmid && gate.letOneThrough() !== null;
-  await passes(2 * thirdMs, signal);
-  while (mayStillGiveUp(connections, attempts()) && Date.now() < untilMs)
-    if (!(await passes(LOOK_EVERY_MS, signal))) break;
-  const inputs = inputsIn(traffic.steps.slice(earlier));
+  const received = (): Step[] =>
+    inputsIn(traffic.steps.slice(earlier)).filter((step) => step.service === service.name);
+  const shortestMs = Date.now() + 2 * thirdMs;
+  const goesOn = (): boolean =>
+    Date.now() < shortestMs || (mayStillGiveUp(connections, attempts()) && Date.now() < untilMs);
+  do if (isAmid && received().length === 0) gate.letOneThrough();
+  while ((await passes(NEXT_MESSAGE_MS, signal)) && goesOn());
+  const requests = received();
   await heal();
   accept();
-  if (!isAmid) return null;
-  return isSent ? inputs : [];
+  return isAmid ? requests : null;
+}
+
+/**
+ * What a relay publishes before the test goes on. It was at rest before, so that is the work which came while
+ * it was cut off. With `recoverWithin`, the test has to go on at once.
+ */
+async function catchUp(
+  { service, services, point, options, parts: { signal, traffic } }: Injection,
+  sinceMs: number,
+): Promise<Step[]> {
+  // Such a service may write its row only now.
+  if (services.some(({ proxies }) => proxies.observer.process.inHand.isBusy)) return [];
+  const quietMs =
+    point.quiet === undefined ? QUIET_MS : parsePositiveDuration('quiet', point.quiet);
+  const published = (): TimedStep[] =>
+    traffic.steps.filter(
+      (step) => step.service === service.name && step.kind === 'publish' && step.atMs > sinceMs,
+    );
+  let awayMs = Date.now();
+  await poll(TO_CATCH_UP, () => {
+    if (service.server() === null) awayMs = Date.now();
+    const silentMs = Date.now() - Math.max(awayMs, published().at(-1)?.atMs ?? 0);
+    return silentMs > quietMs || options.recoverWithin !== undefined || signal.aborted;
+  });
+  return published();
 }
 
 /** Messages are stored while the consumer is gone. Any instance would keep it alive, so all are cut off. */

@@ -54,6 +54,7 @@ async function naksFor(
     slowestHandlerMs: 0,
     awaitsReports: false,
     letsNewerPass: true,
+    isFed: () => false,
     isAmidFault: () => true,
     isOnItsOwn: () => false,
     onWait: null,

@@ -7,6 +7,7 @@ import {
   atExchanges,
   atResetsAndCloses,
   exchangesLeftOut,
+  forKills,
   forOutages,
 } from '../../../../../src/kit/service/search/exchange-points.js';
 import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
@@ -97,6 +98,14 @@ it('the exchange of a message that ends in a term gets its own point', () => {
     prng: createPrng(1),
   }) as Goal[];
   expect(goals.map(({ points: [point] }) => point!.nth)).toEqual([2, 6]);
+});
+
+it('the exchanges of a first message that needs more than the others get kills', () => {
+  const sent = MESSAGES.map(({ beganMs }) => [beganMs + 5, 50, 1] as const);
+  const baseline = baselineOf(onConnection([[1, 70, 1], [3, 90, 2], ...sent]));
+  const goals = forKills({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  const places = goals.map(({ points: [point] }) => `${point!.nth ?? 'ready'}.${point!.exchange!}`);
+  expect(places).toEqual(['2.1', '1.1', '1.2', '1.3']);
 });
 
 it('a poll outside the handlers gets an orderly close too', () => {

@@ -30,6 +30,7 @@ it.each([
       broken,
       attempts,
       expiry: null,
+      work: null,
       limitsDeliveries: false,
     };
     const on = { service: { group: 'shop' } } as unknown as Injection;
@@ -50,6 +51,7 @@ it.each([
     broken: 1,
     attempts: 12,
     expiry: null,
+    work: null,
     limitsDeliveries: false,
   };
   const on = { service: { group: 'shop' } } as unknown as Injection;

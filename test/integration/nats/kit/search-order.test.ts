@@ -1,0 +1,74 @@
+/** The search finds a bug wherever the test has put the messages that show it, and at whatever pace. */
+import { appendFileSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, describe, expect, it } from 'vitest';
+import { withNats, type SearchedTest } from '../../../../src/index.js';
+import { onServers } from '../../../support/nats/runs.js';
+import { Searches } from '../../../support/nats/searches.js';
+import { IN_FIXTURES, JOBS } from '../../../support/nats/services.js';
+
+const searches = new Searches();
+afterAll(() => searches[Symbol.dispose]());
+
+/** The first letter is the kind. The last message but one is a duplicate, and only the first and the last are a `z`. */
+const ROWS = ['z1', 'a1', 'b1', 'a2', 'b2', 'a1', 'z2'];
+
+function relayTest(MISTAKE: string, writer: 'service' | 'test'): SearchedTest {
+  return async ({ nats }) => {
+    const BOOKS = `${nats.dir}/books`;
+    const jobs = await nats.stream(JOBS);
+    const results = await nats.stream({ name: 'RESULTS', subjects: ['results.*'] });
+    await nats.service(['node', 'relay.mjs'], { ...IN_FIXTURES, env: { MISTAKE, BOOKS } });
+    if (writer === 'service') {
+      await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env: { BOOKS } });
+      await jobs.publish(ROWS.map((body) => ({ subject: 'jobs.a', body })));
+    } else appendFileSync(BOOKS, `${ROWS.join('\n')}\n`);
+    await nats.settled({ quiet: '1s' });
+    const published = (await results.messages()).map(({ text }) => text);
+    expect(new Set(published)).toEqual(new Set(ROWS));
+  };
+}
+
+onServers('the order and the pace of a test', () => {
+  describe.concurrent('side by side', () => {
+    const partitions = { only: ['partition'], partitionFor: '6s', laterWork: 'optional' } as const;
+    const untested = (kind: string): string =>
+      `new work for results.${kind} while relay is disconnected`;
+
+    it('a relay that skips one kind while it is cut off is found', async () => {
+      const { verdict, lines } = await searches.search(relayTest('b', 'service'), partitions);
+      expect([verdict, lines[0]]).toEqual(['violated', expect.stringContaining('(relay, ')]);
+    });
+
+    it.each([
+      ['service', ['z']],
+      ['test', ['z', 'a', 'b']],
+    ] as const)('with rows from the %s, a pass names the kinds %j', async (writer, kinds) => {
+      const { verdict, notTested } = await searches.search(relayTest('', writer), partitions);
+      expect(verdict).toBe('ok');
+      expect(notTested.filter((each) => each.endsWith('is disconnected'))).toEqual(
+        kinds.map(untested),
+      );
+    });
+
+    it.each(['every', 'its own pauses'])(
+      'the later messages of a test with %s overtake a redelivery',
+      async (pace) => {
+        const ids = ['a', 'b', 'c', 'd', 'e', 'f'];
+        const messages = ids.map((body) => ({ subject: 'jobs.a', body }));
+        const test: SearchedTest = async ({ nats }) => {
+          nats.arm({ fault: 'killBeforeAck', nth: 1, hold: 2 });
+          const jobs = await nats.stream(JOBS);
+          const env = { MISTAKE: 'counts again', BOOKS: `${nats.dir}/books` };
+          await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+          if (pace === 'every') await jobs.publish(messages, { every: '500ms' });
+          else for (const each of messages) await jobs.publish(each).then(() => sleep(500));
+          await nats.settled();
+          const books = readFileSync(env.BOOKS, 'utf8').trim().split('\n');
+          expect(books.slice(0, ids.length)).toEqual(ids);
+        };
+        await withNats(test, searches.onOneServer());
+      },
+    );
+  });
+});
