@@ -28,14 +28,18 @@ export class Entrances implements AsyncDisposable {
   }
 
   /** By server. */
-  get connections(): Map<string, Entrance> {
-    return new Map([...this.#clients].map(([server, { connection }]) => [server, connection]));
+  get clients(): Map<string, JetStreamAdmin> {
+    return new Map(this.#clients);
+  }
+
+  get connections(): Entrance[] {
+    return Array.from(this.#clients.values(), ({ connection }) => connection);
   }
 
   /** Those that share the load now. Undefined stands for the run's own connection. */
   get ofLoad(): (Entrance | undefined)[] {
     const isShared = this.#disturbances.partitions.size > 0 && this.#clients.size > 0;
-    return isShared ? [...this.connections.values()] : [undefined];
+    return isShared ? this.connections : [undefined];
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -25,6 +25,8 @@ const TICK_MIN_MS = 20;
 const PENDING_MAX = 256;
 /** One message in this many gets a subject of its own. */
 const UNIQUE_EVERY = 5;
+/** In each round, these messages share a subject that no later one has. */
+const SHORT_LIVED = { round: 20, places: [2, 7, 12] };
 /** A sample of the load is one second of it, but no more than this, unless it has more kinds. */
 const SAMPLE_MAX = 20;
 /** A series has this pause between its rounds, so that it also meets refusals that come and go. */
@@ -223,12 +225,19 @@ export class Publisher {
     return true;
   }
 
-  /** A limit for each subject never removes the only message of one, so its loss shows. */
+  /**
+   * A limit for each subject never removes the only message of one, so its loss shows. And a write can
+   * repair the index of its subject, so some subjects get a few messages and then none.
+   */
   nextSubject(wantsUnique = false): string {
     const { subjects, wildcards } = this.#load;
     const nth = this.#published++;
     const subject = this.#prng.pick('subject', subjects);
-    if (wildcards.length === 0 || !(wantsUnique || nth % UNIQUE_EVERY === 0)) return subject;
+    if (wildcards.length === 0) return subject;
+    const round = Math.floor(nth / SHORT_LIVED.round);
+    if (!wantsUnique && SHORT_LIVED.places.includes(nth % SHORT_LIVED.round))
+      return filled(wildcards[round % wildcards.length]!, `a-few${round}`, true);
+    if (!wantsUnique && nth % UNIQUE_EVERY !== 0) return subject;
     // It begins like a subject of the load. Where a `>` allows that, every second one lies below one.
     const pattern = this.#prng.pick('wildcard', wildcards);
     return isOpenEnded(pattern) && nth % 2 === 1

@@ -3,7 +3,7 @@
  * returns what stood in its way; null: nothing did.
  */
 import { getOrInsert } from '../base/collections.js';
-import { LockstepError } from '../base/errors.js';
+import { LockstepError, toErrorData } from '../base/errors.js';
 import { objectOf } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { passes } from '../io/waits.js';
@@ -17,8 +17,8 @@ import { Replicas } from './replicas.js';
 import { Room } from './room.js';
 import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
-import { shareOf, type Obstacle } from './symptoms.js';
-import { FINAL_AFTER_MS } from './workloads/consumer.js';
+import { shareOf, THOUSANDTHS, type Obstacle } from './symptoms.js';
+import { FINAL_AFTER_MS, type TestedConsumer } from './workloads/consumer.js';
 import type { WorkloadName } from './workloads/list.js';
 import { recorded } from './workloads/load.js';
 import type { Client, Seen } from './workloads/workload.js';
@@ -61,6 +61,17 @@ export class Recovery {
       this.#watch.until(
         () => consumer.inspect(held),
         () => consumer.progress,
+      ),
+    );
+    return (await Promise.all(obstacles)).filter((each) => each !== null);
+  }
+
+  /** Waits until each of these consumers has served a pull that waits. */
+  async wake(consumers: readonly TestedConsumer[]): Promise<Obstacle[]> {
+    const obstacles = consumers.map((consumer) =>
+      this.#watch.until(
+        () => consumer.wake(this.#options.signal),
+        () => 0,
       ),
     );
     return (await Promise.all(obstacles)).filter((each) => each !== null);
@@ -139,12 +150,13 @@ export class Recovery {
     return this.#watch.until(() => this.#mark(1));
   }
 
-  /** Waits until it takes a sample of its load through each server. */
-  async everyEntrance({ connections }: Entrances): Promise<Obstacle | null> {
-    const { publisher, ledger } = this.#stream;
+  /** Waits until it takes a sample of its load through each server, and answers an info and a get there. */
+  async everyEntrance({ clients }: Entrances): Promise<Obstacle | null> {
+    const { name, publisher, ledger } = this.#stream;
     const from = ledger.messages.length;
     const attempt = async (): Promise<Obstacle | null> => {
-      for (const [server, connection] of connections) {
+      for (const [server, admin] of clients) {
+        const { connection } = admin;
         if (
           (await publisher.sample({ sizeMax: this.#sizeMax, entrances: [connection] })) !== null
         ) {
@@ -154,11 +166,21 @@ export class Recovery {
             amount: shareOf(ledger.messages.slice(from), isUnacknowledged),
           });
         }
-        connections.delete(server);
+        try {
+          await admin.streamInfo(name);
+          await admin.messageAt(
+            name,
+            ledger.messages.findLast(({ seq }) => seq !== null)?.seq ?? 1,
+          );
+        } catch (error) {
+          const text = `it does not answer through ${server} (${toErrorData(error).message})`;
+          return await this.#watch.unavailable(text, { parts: ['routes'], amount: THOUSANDTHS });
+        }
+        clients.delete(server);
       }
       return null;
     };
-    return await this.#watch.until(attempt, () => -connections.size);
+    return await this.#watch.until(attempt, () => -clients.size);
   }
 
   /** Waits until it takes a sample of its load, with each size and subject. */

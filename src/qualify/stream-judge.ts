@@ -178,6 +178,7 @@ export class StreamJudge {
   async publish(nth: number): Promise<void> {
     this.#isOpen &&= this.#passed(await this.#recovery.open());
     if (!this.#isOpen) return;
+    if (nth === SERIES_READING) await this.#wake();
     if (this.#takesLoad) {
       const isTaken = this.#passed(
         await (nth === SERIES_READING ? this.#series() : this.#recovery.sample()),
@@ -189,6 +190,14 @@ export class StreamJudge {
     if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
     if (nth >= SERIES_READING) await this.#beginBacklog();
     this.#isOpen = this.#passed(await this.#recovery.mark());
+  }
+
+  /** Its consumers have passed a reading, so no other work wakes them. */
+  async #wake(): Promise<void> {
+    const sound = this.stream.consumers.filter(
+      ({ name }) => !this.#earlier.some((each) => each.symptom !== null && each.consumer === name),
+    );
+    pushAll(this.#obstacles, await this.#recovery.wake(sound));
   }
 
   async #untilOnlyBacklog(): Promise<void> {
@@ -240,7 +249,7 @@ export class StreamJudge {
   async #series(): Promise<Obstacle | null> {
     const { entrances } = this.#options;
     const isReached = this.#passed(await this.#recovery.everyEntrance(entrances));
-    return await this.#recovery.series(isReached ? [...entrances.connections.values()] : []);
+    return await this.#recovery.series(isReached ? entrances.connections : []);
   }
 
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */

@@ -24,7 +24,7 @@ export interface Delivery extends Received {
 }
 
 /** A request is lost with its server or leader, so a new one follows when it expires. */
-const PULL_MS = 400;
+export const PULL_MS = 400;
 const BATCH = 1_000;
 /** Far less than a server lets wait for one client. */
 const BYTES_MAX = 8_388_608;
@@ -32,26 +32,40 @@ const BYTES_MAX = 8_388_608;
 const INBOXES = 8;
 const CONFIRM_WITHIN_MS = 5_000;
 
+export interface Pulled {
+  readonly stream: string;
+  /** The consumer's, as the servers report it. */
+  readonly config: Json;
+  /** How long the next pull waits. No other is sent meanwhile. */
+  readonly nextMs?: () => number;
+}
+
 /**
  * Resolves after the signal.
  *
- * @param config  the consumer's, as the servers report it
  * @param onDelivery  gets null for a message that is neither a delivery nor a status
  */
 export async function consumeUntil(
   { connection, prefix }: JetStreamAdmin,
-  { stream, config }: { readonly stream: string; readonly config: Json },
+  { stream, config, nextMs = () => PULL_MS }: Pulled,
   onDelivery: (delivery: Delivery | null) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const fields = new ReplySubject();
   const inboxes: Subscription[] = [];
-  const listen = (inbox: string, pulledMs: number | null, onEach?: () => void): void => {
+  const listen = (
+    inbox: string,
+    pulledMs: number | null,
+    onEach?: (isStatus: boolean) => void,
+  ): void => {
     const callback = (error: unknown, message: Msg): void => {
       if (error !== null) return;
       const { subject, data, headers, reply = '' } = message;
-      if (fields.read(Buffer.from(reply)) !== null)
-        return headers?.code ? answerStatus(connection, message) : onDelivery(null);
+      if (fields.read(Buffer.from(reply)) !== null) {
+        if (!headers?.code) return onDelivery(null);
+        answerStatus(connection, message);
+        return onEach?.(true);
+      }
       const ack = (): Promise<boolean> =>
         connection.request(reply, '+ACK', { timeout: CONFIRM_WITHIN_MS }).then(
           (answer) => answer.headers?.hasError !== true,
@@ -60,7 +74,7 @@ export async function consumeUntil(
       const nak = (): void => void attempt(() => message.respond('-NAK'));
       const { seq, timestamp, deliverySeq } = fields;
       onDelivery({ subject, data, headers, seq, timestamp, deliverySeq, pulledMs, ack, nak });
-      onEach?.();
+      onEach?.(false);
     };
     const queue = textOf(config['deliver_group']);
     attempt(() => inboxes.push(connection.subscribe(inbox, { callback, ...(queue && { queue }) })));
@@ -69,19 +83,23 @@ export async function consumeUntil(
   const pushedTo = textOf(config['deliver_subject']);
   if (pushedTo !== '') listen(pushedTo, null);
   const batch = Math.min(BATCH, numberOf(config['max_batch']) || BATCH);
-  const expires = Math.min(PULL_MS * 1e6, numberOf(config['max_expires']) || Infinity);
   const [group] = [config['priority_groups']].flat();
-  const request = JSON.stringify({ batch, max_bytes: BYTES_MAX, expires, group });
   const subject = `${prefix}.CONSUMER.MSG.NEXT.${stream}.${textOf(config['durable_name'])}`;
   while (!signal.aborted) {
-    const untilFull = new Promise<void>((resolve) => {
+    const pullMs = nextMs();
+    const expires = Math.min(pullMs * 1e6, numberOf(config['max_expires']) || Infinity);
+    const request = JSON.stringify({ batch, max_bytes: BYTES_MAX, expires, group });
+    const untilOver = new Promise<void>((resolve) => {
       if (pushedTo !== '') return;
       const reply = createInbox();
       let left = batch;
-      listen(reply, Date.now(), () => --left === 0 && resolve());
+      // Short pulls keep their pace, however soon they are refused.
+      listen(reply, Date.now(), (isStatus) => {
+        if (isStatus ? pullMs > PULL_MS : --left === 0) resolve();
+      });
       attempt(() => connection.publish(subject, request, { reply }));
     });
-    await settlesWithin(PULL_MS, untilFull);
+    await settlesWithin(pullMs, untilOver);
   }
   for (const inbox of inboxes) inbox.unsubscribe();
 }

@@ -9,6 +9,7 @@ import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { counted, grouped, listed } from '../../base/text.js';
+import { passes } from '../../io/waits.js';
 import { API_ERROR } from '../../nats/assumptions.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
@@ -26,6 +27,7 @@ import {
 } from './consumer-config.js';
 import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer-changes.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
+import { LongPull } from './long-pull.js';
 import { Passes } from './passes.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
@@ -35,6 +37,8 @@ export const FINAL_AFTER_MS = 3_000;
 const CARELESS_ONE_IN = { first: 20, again: 4 };
 /** An election loses confirmations in a row. After the faults, this many lapses are no chance. */
 const LAPSES_MAX = 10;
+/** It also loses deliveries in a row, and may outlast the faults. */
+const DROPPED_MIN = { gaps: 4, deliveries: 10 };
 
 export interface ConsumerResult {
   readonly name: string;
@@ -81,6 +85,8 @@ export class TestedConsumer implements Client, Changeable {
   readonly #title: string;
   readonly #deliveries: Deliveries;
   readonly #passes = new Passes();
+  /** Null: nobody pulls, or it takes no such pull. */
+  #longPull: LongPull | null = null;
   /** Since when it has reported no work although it owes a message; null: it does not. */
   #idleSinceMs: number | null = null;
 
@@ -159,8 +165,47 @@ export class TestedConsumer implements Client, Changeable {
 
   /** Resolves after the signal. */
   serve(admin: JetStreamAdmin, signal: AbortSignal): Promise<void> {
-    const consumer = { stream: this.#context.stream, config: this.answer };
+    const longPull = new LongPull();
+    if (LongPull.fits(this.answer)) this.#longPull = longPull;
+    const consumer = { stream: this.#context.stream, config: this.answer, nextMs: longPull.nextMs };
     return consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal);
+  }
+
+  /** A pull that already waits has to get a new message, and get it again unless it can be gone by then. */
+  async wake(signal: AbortSignal): Promise<Obstacle | null> {
+    const pull = this.#longPull;
+    if (pull === null) return null;
+    // A redelivery would wake it, too.
+    const due = this.#dueMistakes.splice(0);
+    await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
+    await pull.open(signal);
+    const lacking = await this.#lackingOn(pull, signal);
+    this.#dueMistakes = due;
+    if (lacking === null) return null;
+    const text = `${this.#title} gives a waiting pull no ${lacking}`;
+    return {
+      symptom: 'undelivered',
+      amount: 1,
+      parts: ['waiting pulls'],
+      consumer: this.name,
+      text,
+    };
+  }
+
+  async #lackingOn(pull: LongPull, signal: AbortSignal): Promise<string | null> {
+    const { mark, ledger, mayLackMessages } = this.#context;
+    const [fromMs, { length: from }] = [Date.now(), ledger.messages];
+    await mark();
+    if (!ledger.messages.slice(from).some((each) => each.seq !== null && this.selects(each)))
+      return null;
+    if (!(await pull.sees(() => this.#deliveries.newest.sentMs >= fromMs, signal)))
+      return 'new message';
+    if (mayLackMessages() || this.#limitsDeliveries) return null;
+    this.#dueMistakes = ['the ack wait'];
+    await mark();
+    const hasReturned = (): boolean =>
+      this.redeliveries['the ack wait'].some(({ atMs, hasFailed }) => atMs >= fromMs && !hasFailed);
+    return (await pull.sees(hasReturned, signal)) ? null : 'redelivery';
   }
 
   /** @param delivery  null: one without a sequence, which cannot be acknowledged */
@@ -243,7 +288,11 @@ export class TestedConsumer implements Client, Changeable {
         return [await this.#open(seen.held, info), await this.#unconfirmed(), ...ofReplicas];
       })
       .catch((error: unknown) => [this.#failure(error)]);
-    const owed = [...this.#passedOver(seen), ...open.filter((each) => each !== null)];
+    const owed = [
+      ...this.#passedOver(seen),
+      ...this.#dropped(),
+      ...open.filter((each) => each !== null),
+    ];
     return [
       ...this.wrongDeliveries(seen),
       ...owed.map((each) => ({ ...each, consumer: this.name })),
@@ -292,6 +341,19 @@ export class TestedConsumer implements Client, Changeable {
     const what = `${counted(missed.length, 'message')} that its stream then held`;
     const text = `${this.#title} went on without ${what}, from ${grouped(seqOf(missed[0]!)!)}`;
     return [this.#skipped(missed, text)];
+  }
+
+  /** Redeliveries make up for them, but each has cost an ack wait, and one of `max_deliver`. */
+  #dropped(): Obstacle[] {
+    const { isUpset, overMs } = this.#context.disturbances;
+    const gaps = this.#passes.gaps(
+      (fromMs, untilMs) => (overMs > 0 && fromMs >= overMs) || !isUpset(fromMs, untilMs),
+    );
+    const count = sumOf(gaps, (each) => each);
+    if (gaps.length < DROPPED_MIN.gaps || count < DROPPED_MIN.deliveries) return [];
+    const text = `${this.#title} counted ${grouped(count)} deliveries that never came, and no fault explains that`;
+    const amount = Math.ceil((THOUSANDTHS * count) / (count + this.#deliveries.total));
+    return [{ symptom: 'undelivered', amount, parts: ['lost deliveries'], isFinal: true, text }];
   }
 
   #skipped(messages: readonly Published[], text: string): Obstacle {

@@ -12,6 +12,8 @@ const SERIES_MS = 10_000;
 const PAUSE_MS_MAX = 1_000;
 
 interface Gap {
+  /** The number of the first delivery that it lacks. */
+  readonly first: number;
   readonly count: number;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -24,9 +26,11 @@ export class Passes {
   /** In each of these periods, every open message before that sequence had to come. All rise. */
   readonly #marks: { readonly fromMs: number; readonly atMs: number; readonly seq: number }[] = [];
   readonly #gaps: Gap[] = [];
+  readonly #arrived = new Set<number>();
 
   add({ seq, deliverySeq }: Pick<Delivery, 'seq' | 'deliverySeq'>, atMs: number): void {
     if (deliverySeq !== this.#last.deliverySeq + 1) this.#series = [];
+    this.#arrived.add(deliverySeq);
     const gap = this.#gapBefore(deliverySeq, atMs);
     if (gap.count > 0) this.#gaps.push(gap);
     const pauseMs = Math.min(PAUSE_MS_MAX, atMs - this.#last.atMs);
@@ -54,8 +58,15 @@ export class Passes {
     return sumOf(gaps, ({ count, fromMs, untilMs }) => (isUpset(fromMs, untilMs) ? count : 0));
   }
 
+  /** The sizes of the gaps between such times, unless the deliveries only came out of order. */
+  gaps(counts: (fromMs: number, untilMs: number) => boolean): number[] {
+    return this.#gaps.flatMap(({ first, count, fromMs, untilMs }) =>
+      !this.#arrived.has(first) && counts(fromMs, untilMs) ? count : [],
+    );
+  }
+
   #gapBefore(deliverySeq: number, untilMs: number): Gap {
     const count = Math.max(0, deliverySeq - this.#last.deliverySeq - 1);
-    return { count, fromMs: this.#last.atMs, untilMs };
+    return { first: this.#last.deliverySeq + 1, count, fromMs: this.#last.atMs, untilMs };
   }
 }

@@ -1,9 +1,16 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { consumeUntil } from '../../../../src/nats/jetstream/consume.js';
+import { consumeUntil, type Delivery } from '../../../../src/nats/jetstream/consume.js';
+import { Entrances } from '../../../../src/qualify/entrances.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
+import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, type Harm } from './harmed.js';
+
+/** Whether its pull had waited for this long, which a short one cannot. */
+function cameLate({ pulledMs }: Delivery, ms: number): boolean {
+  return Date.now() - pulledMs! >= ms;
+}
 
 onServers('consumers of a scenario', () => {
   it('a consumer steps down and delivers everything, and another one stays uncovered', async () => {
@@ -60,6 +67,53 @@ onServers('consumers of a scenario', () => {
       harm,
     );
     expect(summary).toMatchObject({ verdict, streams: [{ symptom }] });
+  });
+
+  it.each<[string, string, (delivery: Delivery, isFirst: boolean) => boolean]>([
+    ['lost deliveries', 'never came', ({ seq }, isFirst) => isFirst && seq % 3 === 0],
+    ['waiting pulls', 'no new message', (each, isFirst) => isFirst && cameLate(each, 400)],
+    ['waiting pulls', 'no redelivery', (each, isFirst) => !isFirst && cameLate(each, 1_500)],
+  ])('%s: a consumer fails with "%s"', async (part, text, isLost) => {
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its consumer
+    const { take } = TestedConsumer.prototype;
+    const seen = new Set<number>();
+    const spy = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      const isFirst = !seen.has(delivery!.seq);
+      if (part === 'lost deliveries' || !isLost(delivery!, isFirst)) seen.add(delivery!.seq);
+      if (!isLost(delivery!, isFirst)) take.call(this, delivery);
+    });
+    onTestFinished(() => spy.mockRestore());
+    const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
+    const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '10s' } });
+    const [{ symptoms, reasons }] = summary.streams as [(typeof summary.streams)[0]];
+    expect(symptoms).toMatchObject([
+      { symptom: 'undelivered', parts: expect.arrayContaining([part]) },
+    ]);
+    expect(reasons.join()).toContain(text);
+  });
+
+  it('a server that takes messages and answers no request is found', async () => {
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its entrances
+    const { open } = Entrances.prototype;
+    const spy = vi.spyOn(Entrances.prototype, 'open').mockImplementation(async function (
+      this: Entrances,
+      ...given
+    ) {
+      await open.apply(this, given);
+      vi.spyOn(this.clients.get('n2')!, 'messageAt').mockRejectedValue(new Error('503'));
+    });
+    onTestFinished(() => spy.mockRestore());
+    const { summary } = await runHarmed({
+      streams: [{ config: { name: 'S' } }],
+      expect: { stallAtMost: '10s' },
+    });
+    expect(summary.streams[0]).toMatchObject({
+      symptom: 'unavailable',
+      reasons: [expect.stringContaining('does not answer through n2')],
+    });
   });
 
   it('an empty message, a changed setting and a refused series are all found', async () => {

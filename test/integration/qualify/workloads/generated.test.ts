@@ -350,7 +350,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   [
     'delivers only twice',
     'undelivered',
-    { consumers: [PULL], workloads: ['batches', 'rollups'], pauseMs: 1, perRound: 5 },
+    { consumers: [PULL], workloads: ['batches', 'rollups'], pauseMs: 1, perRound: 12 },
   ],
 ];
 

@@ -62,7 +62,7 @@ export class Model {
   /** By subject: the latest write with a wrong revision. */
   readonly #refused = new Map<string, Message>();
   #last = 0;
-  #deliveries = 0;
+  readonly #deliveries = new Map<string, number>();
   /** The last sequence from before the end of the faults. */
   #overSeq = Infinity;
 
@@ -98,7 +98,9 @@ export class Model {
             () => seq === 1 || !this.#has('confirms no more acks'),
             () => false,
           );
-        const fields = { seq, deliverySeq: ++this.#deliveries, ...rest };
+        const deliverySeq = (this.#deliveries.get(consumer.name) ?? 0) + 1;
+        this.#deliveries.set(consumer.name, deliverySeq);
+        const fields = { seq, deliverySeq, ...rest };
         const pulledMs = 'deliver_subject' in consumer.sent ? null : Date.now();
         consumer.take({ subject, data, ...fields, pulledMs, ack, nak: () => undefined });
       }

@@ -31,6 +31,13 @@ it('only the deliveries that are missing around a fault count as lost', () => {
   expect([lostAt(2_000), lostAt(4_500), lostAt(7_000), lostAt(20_000, 11)]).toEqual([2, 0, 3, 1]);
 });
 
+it('deliveries that only come out of order leave no gap', () => {
+  const passes = new Passes();
+  for (const [atMs, deliverySeq] of [1, 3, 2, 4, 7, 8, 10].entries())
+    passes.add({ seq: 1, deliverySeq }, atMs);
+  expect([passes.gaps(() => true), passes.gaps((fromMs) => fromMs >= 5)]).toEqual([[2, 1], [1]]);
+});
+
 it('an outage counts as one second', () => {
   expect(dueMs((nth) => 500 * nth + (nth > 2 ? 60_000 : 0))).toBe(69_500);
 });
