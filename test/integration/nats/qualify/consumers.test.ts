@@ -74,7 +74,6 @@ onServers('consumers of a scenario', () => {
     ['waiting pulls', 'no new message', (each, isFirst) => isFirst && cameLate(each, 400)],
     ['waiting pulls', 'no redelivery', (each, isFirst) => !isFirst && cameLate(each, 1_500)],
   ])('%s: a consumer fails with "%s"', async (part, text, isLost) => {
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its consumer
     const { take } = TestedConsumer.prototype;
     const seen = new Set<number>();
     const spy = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
@@ -96,7 +95,6 @@ onServers('consumers of a scenario', () => {
   });
 
   it('a server that takes messages and answers no request is found', async () => {
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its entrances
     const { open } = Entrances.prototype;
     const spy = vi.spyOn(Entrances.prototype, 'open').mockImplementation(async function (
       this: Entrances,
