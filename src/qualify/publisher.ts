@@ -100,6 +100,11 @@ export class Publisher {
     this.#prng = prng;
   }
 
+  /** Those that its load returns to. */
+  get subjects(): string[] {
+    return [...new Set(this.#load.subjects)];
+  }
+
   get sizes(): readonly number[] {
     return this.#load.sizes;
   }
@@ -150,7 +155,7 @@ export class Publisher {
   async sample({ sizeMax, fit, entrances = [] }: Way): Promise<Published | null> {
     const { rate, wildcards } = this.#load;
     const sizes = [...new Set(this.#load.sizes)].filter((size) => size <= sizeMax);
-    const subjects = [...new Set(this.#load.subjects)];
+    const { subjects } = this;
     if (wildcards.length > 0) subjects.push(this.nextSubject(true));
     const length = Math.max(sizes.length, subjects.length, Math.min(rate, SAMPLE_MAX));
     const drafts = Array.from({ length }, (_, at) => ({
@@ -216,7 +221,7 @@ export class Publisher {
    */
   async mark(count = Infinity): Promise<boolean> {
     const markers: Published[] = [];
-    for (const subject of [...new Set(this.#load.subjects)].slice(0, count)) {
+    for (const subject of this.subjects.slice(0, count)) {
       const message = await this.publish(subject, SIZE_MIN);
       if (message.seq === null) return false;
       markers.push(message);

@@ -9,7 +9,7 @@ import { counted } from '../base/text.js';
 import { passes } from '../io/waits.js';
 import { POLL_MS } from '../testbed/monitor.js';
 import { limitOf } from './config.js';
-import type { Entrance, Entrances } from './entrances.js';
+import { otherAnswer, type Entrance, type Entrances } from './entrances.js';
 import type { Published } from './ledger.js';
 import { RECORD_BYTES_MAX } from './limits.js';
 import type { Way } from './publisher.js';
@@ -150,13 +150,12 @@ export class Recovery {
     return this.#watch.until(() => this.#mark(1));
   }
 
-  /** Waits until it takes a sample of its load through each server, and answers an info and a get there. */
+  /** Waits until it takes a sample of its load through each server. */
   async everyEntrance({ clients }: Entrances): Promise<Obstacle | null> {
-    const { name, publisher, ledger } = this.#stream;
+    const { publisher, ledger } = this.#stream;
     const from = ledger.messages.length;
     const attempt = async (): Promise<Obstacle | null> => {
-      for (const [server, admin] of clients) {
-        const { connection } = admin;
+      for (const [server, { connection }] of clients) {
         if (
           (await publisher.sample({ sizeMax: this.#sizeMax, entrances: [connection] })) !== null
         ) {
@@ -166,21 +165,29 @@ export class Recovery {
             amount: shareOf(ledger.messages.slice(from), isUnacknowledged),
           });
         }
-        try {
-          await admin.streamInfo(name);
-          await admin.messageAt(
-            name,
-            ledger.messages.findLast(({ seq }) => seq !== null)?.seq ?? 1,
-          );
-        } catch (error) {
-          const text = `it does not answer through ${server} (${toErrorData(error).message})`;
-          return await this.#watch.unavailable(text, { parts: ['routes'], amount: THOUSANDTHS });
-        }
         clients.delete(server);
       }
       return null;
     };
     return await this.#watch.until(attempt, () => -clients.size);
+  }
+
+  /** Waits until each server gives the answers of the run's own connection, which the readings check. */
+  answers({ clients }: Entrances): Promise<Obstacle | null> {
+    const attempt = async (): Promise<Obstacle | null> => {
+      for (const [server, other] of clients) {
+        const wrong = await otherAnswer(this.#stream.name, this.#options.admin, other).catch(
+          (error: unknown) => toErrorData(error).message,
+        );
+        if (wrong !== null) {
+          const text = `it gives no right answer through ${server} (${wrong})`;
+          return await this.#watch.unavailable(text, { parts: ['answers'], amount: THOUSANDTHS });
+        }
+        clients.delete(server);
+      }
+      return null;
+    };
+    return this.#watch.until(attempt, () => -clients.size);
   }
 
   /** Waits until it takes a sample of its load, with each size and subject. */

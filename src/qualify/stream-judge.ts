@@ -290,6 +290,9 @@ export class StreamJudge {
     const { checked, copies, flaws, failures } = reading;
     const seen = seenIn(copies, checked, this.stream);
     if (seen !== null) await this.#audit(seen);
+    const isAsked = this.#isOpen && !this.#stalls.some(({ parts }) => parts?.includes('answers'));
+    if (seen !== null && isAsked)
+      this.#passed(await this.#recovery.answers(this.#options.entrances));
     const named = new Set(this.#obstacles.map(({ consumer }) => consumer));
     pushAll(
       this.#obstacles,

@@ -4,7 +4,7 @@
  * the worker has acknowledged it, and then has no work left.
  */
 import { randomUUID } from 'node:crypto';
-import { maxOf, minOf, sumOf } from '../../base/collections.js';
+import { maxOf, minOf, spread, sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
@@ -17,7 +17,7 @@ import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
-import { foundInDelivery, type Published } from '../ledger.js';
+import { foundInDelivery, SIZE_MIN, type Published } from '../ledger.js';
 import { countedParts, shareOf, THOUSANDTHS, type Obstacle } from '../symptoms.js';
 import {
   DELIVERIES_UNREACHED,
@@ -27,7 +27,7 @@ import {
 } from './consumer-config.js';
 import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer-changes.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
-import { LongPull } from './long-pull.js';
+import { LongPull, type Probe } from './long-pull.js';
 import { Passes } from './passes.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
@@ -39,6 +39,11 @@ const CARELESS_ONE_IN = { first: 20, again: 4 };
 const LAPSES_MAX = 10;
 /** It also loses deliveries in a row, and may outlast the faults. */
 const DROPPED_MIN = { gaps: 4, deliveries: 10 };
+/** With a shorter wait, a redelivery can replace a delivery that a busy group has yet to commit. */
+const STEADY_WAIT_NS = 1e9;
+const PROBED_SUBJECTS_MAX = 4;
+const PROBE_HEADERS = { 'Lockstep-Probe': '1' };
+const OLD_PULL_MS = 4_000;
 
 export interface ConsumerResult {
   readonly name: string;
@@ -106,6 +111,12 @@ export class TestedConsumer implements Client, Changeable {
     this.#title = `its consumer ${name}`;
   }
 
+  get untested(): string[] {
+    return this.#longPull?.hasSkipped === true
+      ? [`a waiting pull of the consumer ${this.name}`]
+      : [];
+  }
+
   get confirmed(): number {
     return this.#deliveries.confirmed;
   }
@@ -171,18 +182,16 @@ export class TestedConsumer implements Client, Changeable {
     return consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal);
   }
 
-  /** A pull that already waits has to get a new message, and get it again unless it can be gone by then. */
+  /** A pull that already waits has to get new messages, and a redelivery unless that can be gone by then. */
   async wake(signal: AbortSignal): Promise<Obstacle | null> {
-    const pull = this.#longPull;
-    if (pull === null) return null;
+    if (this.#longPull === null) return null;
     // A redelivery would wake it, too.
     const due = this.#dueMistakes.splice(0);
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
-    await pull.open(signal);
-    const lacking = await this.#lackingOn(pull, signal);
+    const missed = await this.#longPull.firstMissed(this.#probes(), signal);
     this.#dueMistakes = due;
-    if (lacking === null) return null;
-    const text = `${this.#title} gives a waiting pull no ${lacking}`;
+    if (missed === null) return null;
+    const text = `${this.#title} gives a waiting pull no ${missed.what}`;
     return {
       symptom: 'undelivered',
       amount: 1,
@@ -192,20 +201,41 @@ export class TestedConsumer implements Client, Changeable {
     };
   }
 
-  async #lackingOn(pull: LongPull, signal: AbortSignal): Promise<string | null> {
-    const { mark, ledger, mayLackMessages } = this.#context;
-    const [fromMs, { length: from }] = [Date.now(), ledger.messages];
-    await mark();
-    if (!ledger.messages.slice(from).some((each) => each.seq !== null && this.selects(each)))
-      return null;
-    if (!(await pull.sees(() => this.#deliveries.newest.sentMs >= fromMs, signal)))
-      return 'new message';
-    if (mayLackMessages() || this.#limitsDeliveries) return null;
-    this.#dueMistakes = ['the ack wait'];
-    await mark();
-    const hasReturned = (): boolean =>
-      this.redeliveries['the ack wait'].some(({ atMs, hasFailed }) => atMs >= fromMs && !hasFailed);
-    return (await pull.sees(hasReturned, signal)) ? null : 'redelivery';
+  #probes(): Probe[] {
+    const { publisher, ledger, mayLackMessages } = this.#context;
+    const examples = new Map(ledger.messages.map((each) => [each.subject, each]));
+    const own = publisher.subjects.filter(
+      (subject) => examples.has(subject) && this.selects(examples.get(subject)!),
+    );
+    const [first] = own;
+    if (first === undefined) return [];
+    const arrival = ({ seq }: Published, hasCome: () => boolean): (() => boolean) | null =>
+      seq === null ? null : hasCome;
+    const probeOf = (publish: () => Promise<Published>): Probe => ({
+      what: 'new message',
+      send: async () => {
+        const message = await publish();
+        return arrival(message, () => this.#deliveries.deliveredMs(message) > 0);
+      },
+    });
+    const plainOn = (subject: string): Probe => probeOf(() => publisher.publish(subject, SIZE_MIN));
+    const redelivery: Probe = {
+      what: 'redelivery',
+      dueMs: WAIT_NS_MAX / 1e6,
+      send: async () => {
+        const all = this.redeliveries['the ack wait'];
+        const { length: from } = all;
+        this.#dueMistakes = ['the ack wait'];
+        const message = await publisher.publish(first, SIZE_MIN);
+        return arrival(message, () => all.slice(from).some(({ hasFailed }) => !hasFailed));
+      },
+    };
+    return [
+      ...spread(own, PROBED_SUBJECTS_MAX).map(plainOn),
+      probeOf(async () => (await publisher.send(first, PROBE_HEADERS)).message),
+      ...(mayLackMessages() || this.#limitsDeliveries ? [] : [redelivery]),
+      { ...plainOn(first), ageMs: OLD_PULL_MS },
+    ];
   }
 
   /** @param delivery  null: one without a sequence, which cannot be acknowledged */
@@ -346,6 +376,10 @@ export class TestedConsumer implements Client, Changeable {
   /** Redeliveries make up for them, but each has cost an ack wait, and one of `max_deliver`. */
   #dropped(): Obstacle[] {
     const { isUpset, overMs } = this.#context.disturbances;
+    const waitsNs = [this.answer['ack_wait'], this.answer['backoff'] ?? []]
+      .flat()
+      .map((ns) => numberOf(ns));
+    if (minOf(waitsNs) < STEADY_WAIT_NS) return [];
     const gaps = this.#passes.gaps(
       (fromMs, untilMs) => (overMs > 0 && fromMs >= overMs) || !isUpset(fromMs, untilMs),
     );

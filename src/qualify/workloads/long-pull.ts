@@ -1,20 +1,38 @@
 /**
  * Each new pull wakes a consumer, and a worker sends several a second. Real clients wait on one for
- * much longer, so for a time the worker does too.
+ * much longer, so for a time the worker does too, and single messages have to arrive on it.
  */
 import type { Json } from '../../base/json.js';
 import { passes, poll } from '../../io/waits.js';
 import { PULL_MS } from '../../nats/jetstream/consume.js';
 import { limitOf } from '../config.js';
 
-/** Three ack waits. */
-const LONG_MS = 6_000;
+const LONG_MS = 8_000;
 /** A pull that is full has ended, too. */
 const BATCH_MIN = 100;
+/** A pull may end early, as in an election. It proves nothing unless a delivery was due for this long. */
+const OVERDUE_MS = 3_000;
+const PULLS_MAX = 3;
 const UNTIL_OVER = { withinMs: 2 * LONG_MS, everyMs: 20 };
 
+/** Something that makes a delivery due. */
+export interface Probe {
+  /** What the pull lacks without it. */
+  readonly what: string;
+  /** For how long the pull has to have waited before. */
+  readonly ageMs?: number;
+  /** How long after `send` the delivery is due. */
+  readonly dueMs?: number;
+  /** Returns whether the delivery has come; null: none is due. */
+  readonly send: () => Promise<(() => boolean) | null>;
+}
+
 export class LongPull {
-  #state: 'none' | 'due' | 'open' = 'none';
+  /** Whether a probe has had no pull that lasted, or no message. */
+  hasSkipped = false;
+  #isWanted = false;
+  /** The long pull that waits; null: none. */
+  #open: { readonly sinceMs: number } | null = null;
 
   /** Whether a consumer with this configuration takes such a pull. */
   static fits(config: Json): boolean {
@@ -27,21 +45,38 @@ export class LongPull {
 
   /** The length of the next pull, for a worker whose last one has ended. */
   readonly nextMs = (): number => {
-    this.#state = this.#state === 'due' ? 'open' : 'none';
-    return this.#state === 'open' ? LONG_MS : PULL_MS;
+    this.#open = this.#isWanted ? { sinceMs: Date.now() } : null;
+    this.#isWanted = false;
+    return this.#open === null ? PULL_MS : LONG_MS;
   };
 
-  /** Resolves when it is the only pull that waits. */
-  async open(signal: AbortSignal): Promise<void> {
-    await poll(UNTIL_OVER, () => this.#state !== 'open' || signal.aborted);
-    this.#state = 'due';
-    await poll(UNTIL_OVER, () => this.#state !== 'due' || signal.aborted);
-    await passes(PULL_MS, signal);
+  /** Sends them one after the other. Returns the first that no waiting pull got; null: none. */
+  async firstMissed(probes: readonly Probe[], signal: AbortSignal): Promise<Probe | null> {
+    for (const probe of probes) {
+      let hasCome: boolean | null = null;
+      for (let left = PULLS_MAX; left > 0 && hasCome === null; left--)
+        hasCome = await this.#try(probe, signal);
+      if (hasCome === false) return probe;
+      this.hasSkipped ||= hasCome === null;
+    }
+    return null;
   }
 
-  /** Whether this happens before the pull ends. */
-  async sees(hasHappened: () => boolean, signal: AbortSignal): Promise<boolean> {
-    await poll(UNTIL_OVER, () => hasHappened() || this.#state !== 'open' || signal.aborted);
-    return hasHappened() && this.#state === 'open';
+  /** Null: it shows nothing. */
+  async #try(
+    { ageMs = PULL_MS, dueMs = 0, send }: Probe,
+    signal: AbortSignal,
+  ): Promise<boolean | null> {
+    this.#isWanted = this.#open === null;
+    await poll(UNTIL_OVER, () => !this.#isWanted || signal.aborted);
+    const pull = this.#open;
+    if (pull === null) return null;
+    await passes(Math.max(0, pull.sinceMs + ageMs - Date.now()), signal);
+    const hasCome = await send();
+    if (hasCome === null) return null;
+    const lateMs = Date.now() + dueMs + OVERDUE_MS;
+    await poll(UNTIL_OVER, () => hasCome() || this.#open !== pull || signal.aborted);
+    if (this.#open === pull) return hasCome() || null;
+    return Date.now() < lateMs ? null : false;
   }
 }

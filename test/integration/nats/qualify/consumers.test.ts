@@ -94,14 +94,14 @@ onServers('consumers of a scenario', () => {
     expect(reasons.join()).toContain(text);
   });
 
-  it('a server that takes messages and answers no request is found', async () => {
+  it('a server that takes messages and finds none is found', async () => {
     const { open } = Entrances.prototype;
     const spy = vi.spyOn(Entrances.prototype, 'open').mockImplementation(async function (
       this: Entrances,
       ...given
     ) {
       await open.apply(this, given);
-      vi.spyOn(this.clients.get('n2')!, 'messageAt').mockRejectedValue(new Error('503'));
+      vi.spyOn(this.clients.get('n2')!, 'messageAt').mockResolvedValue(null);
     });
     onTestFinished(() => spy.mockRestore());
     const { summary } = await runHarmed({
@@ -110,7 +110,7 @@ onServers('consumers of a scenario', () => {
     });
     expect(summary.streams[0]).toMatchObject({
       symptom: 'unavailable',
-      reasons: [expect.stringContaining('does not answer through n2')],
+      reasons: [expect.stringContaining('no right answer through n2')],
     });
   });
 
