@@ -235,6 +235,8 @@ export class TestedConsumer implements Client, Changeable {
       probeOf(async () => (await publisher.send(first, PROBE_HEADERS)).message),
       ...(mayLackMessages() || this.#limitsDeliveries ? [] : [redelivery]),
       { ...plainOn(first), ageMs: OLD_PULL_MS },
+      // A server may look at its old pulls only after a delivery.
+      plainOn(first),
     ];
   }
 
