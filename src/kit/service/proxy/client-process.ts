@@ -5,7 +5,7 @@ import { InHand, type Unfinished } from './in-hand.js';
 import type { OpenRequest, Step } from './traffic.js';
 
 /** NATS clients wait 5 s for a response by default. A retry is expected within this time. */
-const RETRY_WITHIN_MS = 7_000;
+export const RETRY_WITHIN_MS = 7_000;
 /** The retry of a stored message may make a duplicate, and after a long refusal a client backs off. */
 const LATE_RETRY_WITHIN_MS = 32_000;
 /** After a dependency has failed, a handler may pause for this long before it tries again. */

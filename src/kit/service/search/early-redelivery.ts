@@ -8,7 +8,8 @@ import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
 import { isDurable, listConsumers, type ListedConsumer } from '../../../testbed/client.js';
-import { DEFAULT_ACK_WAIT_MS } from '../records.js';
+import { QUIET_MS } from '../quiet.js';
+import { DEFAULT_ACK_WAIT_MS, type ConsumerRecord } from '../records.js';
 import type { Service } from '../service.js';
 import { mayBeAtWork } from './holder.js';
 import type { FaultTarget } from './injection.js';
@@ -23,7 +24,7 @@ const REPEAT_AFTER_MS = 2_000;
 const ACK_ARRIVES_WITHIN_MS = 2_000;
 /** After this time a real redelivery would come first, too. */
 const NEWER_FIRST_MS = DEFAULT_ACK_WAIT_MS;
-/** For how long a new message may take to pass the stages before a consumer. */
+/** For how long a new message may take to pass the stages before a consumer, and again to take effect. */
 const OTHER_STAGES_MS = 10_000;
 
 export interface RedeliveryRules {
@@ -60,7 +61,9 @@ export async function redeliverEarly(
     onWait,
   }: RedeliveryRules,
 ): Promise<void> {
-  const positions = new Map<string, string>();
+  const positions = new Map<string, { readonly text: string; readonly sinceMs: number }>();
+  /** When each consumer last had a newer message to come. */
+  const fedMs = new Map<string, number>();
   const askedMs = new Map<string, number>();
   const fromMs = Date.now();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
@@ -74,21 +77,29 @@ export async function redeliverEarly(
       const delivered = objectOf(info['delivered']);
       const deliveries = numberOf(delivered['consumer_seq']);
       const [key, position] = [`${stream}.${name}`, `${deliveries} ${pending}`];
-      const isStill = positions.get(key) === position;
-      positions.set(key, position);
+      const isStill = positions.get(key)?.text === position;
+      if (!isStill) positions.set(key, { text: position, sinceMs: Date.now() });
       // The ack of a later message would cover the pending ones, so they have to come first.
       const isCumulative = config['ack_policy'] === 'all';
       if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
       const hasNewer = hasNewerToDeliver(info) || (isFed(stream) && !isFull(info));
-      const isOvertaken = letsNewerPass && !isCumulative && hasNewer;
-      if (isOvertaken && Date.now() < fromMs + NEWER_FIRST_MS) continue;
+      const mayBeOvertaken = letsNewerPass && !isCumulative && Date.now() < fromMs + NEWER_FIRST_MS;
+      if (hasNewer) fedMs.set(key, Date.now());
+      if (mayBeOvertaken && hasNewer) continue;
+      const record = traffic.stream(stream).consumer(name);
+      const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
+      if (mayBeOvertaken && Date.now() < (fedMs.get(key) ?? fromMs) + OTHER_STAGES_MS) {
+        const quietMs = traffic.quietMs ?? 0;
+        const mayActLater =
+          quietMs > QUIET_MS && Date.now() < positions.get(key)!.sinceMs + quietMs;
+        const underWay = countUnderWay(record, config, floor, last);
+        if (mayActLater || (underWay > 0 && underWay < pending)) continue;
+      }
       const mayWait = letsNewerPass && !isCumulative && Date.now() < fromMs + OTHER_STAGES_MS;
       if (mayWait && services.some((each) => worksElsewhere(each, consumer, consumers, fromMs)))
         continue;
       const times = onWait && (await timeLimitsOf(stream, traffic, admin));
       const withinMs = parsePositiveDuration('within', defaultWithin());
-      const record = traffic.stream(stream).consumer(name);
-      const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
       // The last one may have gone to a dying connection, and a cumulative ack would soon cover it.
       const isUnread =
         isCumulative && services.every(({ proxies }) => proxies.observer.connections.length === 0);
@@ -123,6 +134,19 @@ export async function redeliverEarly(
     // A round fails during an election. At worst the message then comes after the ack wait.
     await client.ask(round).catch(() => undefined);
   }
+}
+
+/** How many messages a connected process has in hand or has put off briefly. They end long before an ack wait does. */
+function countUnderWay(record: ConsumerRecord, config: Json, floor: number, last: number): number {
+  let count = 0;
+  for (let seq = floor + 1; seq <= last; seq++) {
+    const holder = record.holderOf(seq);
+    if (holder?.connection.isOpen !== true || holder.process.isEnded) continue;
+    const { cause, ms } = record.waitOf(seq, config);
+    const hasFailed = holder.process.lostDependencyMs >= holder.sinceMs;
+    if (cause === 'nak delay' ? ms < OTHER_STAGES_MS : !hasFailed) count++;
+  }
+  return count;
 }
 
 /** Whether a service has new work from another source, which may lead to a message for this consumer. */

@@ -6,6 +6,7 @@ import { counted, duration, listed } from '../../../../base/text.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes, poll } from '../../../../io/waits.js';
 import { filtersOf, listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
+import { RETRY_WITHIN_MS } from '../../proxy/client-process.js';
 import { inputsIn, type Step, type TimedStep } from '../../proxy/traffic.js';
 import { QUIET_MS } from '../../quiet.js';
 import type { Service } from '../../service.js';
@@ -207,8 +208,9 @@ async function catchUp(
   let awayMs = Date.now();
   await poll(TO_CATCH_UP, () => {
     if (service.server() === null) awayMs = Date.now();
-    const silentMs = Date.now() - Math.max(awayMs, published().at(-1)?.atMs ?? 0);
-    return silentMs > quietMs || options.recoverWithin !== undefined || signal.aborted;
+    const lastMs = published().at(-1)?.atMs;
+    const untilMs = lastMs === undefined ? awayMs + RETRY_WITHIN_MS : Math.max(awayMs, lastMs);
+    return Date.now() > untilMs + quietMs || options.recoverWithin !== undefined || signal.aborted;
   });
   return published();
 }

@@ -147,3 +147,25 @@ it('an ack that a fault has taken overtakes nothing', async () => {
   traffic.stream('S').consumer('c').addLostAck(1);
   expect(await naksFor(traffic, {})).toBe(1);
 });
+
+it.each([
+  ['in hand', [], 0],
+  ['put off for a second', ['-NAK 1s'], 0],
+  ['put off for 20 s', ['-NAK 20s'], 1],
+])(
+  'while a newer message is %s, after the answers %j, the lost one gets %i naks',
+  async (_, answers, naks) => {
+    const traffic = new Traffic();
+    const { there, back } = new Connection(new ClientObserver(traffic, 'worker'), null, () => 0);
+    const subject = '$JS.ACK.S.c.1.2.2.0.0';
+    back.write(`MSG jobs 1 ${subject} 0\r\n\r\n`);
+    for (const body of answers) there.write(`PUB ${subject} ${body.length}\r\n${body}\r\n`);
+    const delivered = { stream_seq: 2, consumer_seq: 2 };
+    expect(await naksFor(traffic, { delivered, num_ack_pending: 2 })).toBe(naks);
+  },
+);
+
+it('what a newer message has begun gets the quiet of the test', async () => {
+  const traffic = Object.assign(new Traffic(), { quietMs: 9_000 });
+  expect(await naksFor(traffic, {})).toBe(0);
+});
