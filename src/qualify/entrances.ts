@@ -65,7 +65,7 @@ export async function otherAnswer(
   if (otherLast < last) return `its info ends at ${grouped(otherLast)} of ${grouped(last)}`;
   for (const seq of [first, last].filter((each) => each > 0)) {
     const given = await other.messageAt(stream, seq);
-    // What is still there was there before.
+    // Asked second, so that a removal between the two gets is no difference.
     const stored = await own.messageAt(stream, seq);
     if (stored !== null && !isDeepStrictEqual(given, stored))
       return `a get of ${grouped(seq)} finds ${given === null ? 'no' : 'another'} message`;

@@ -103,7 +103,10 @@ export function outlasted(partition: Partition, on: Injection): Proof {
   const { work } = partition;
   if (proof.miss !== null || work === null) return proof;
   if (work.length === 0)
-    return { ...proof, text: `${proof.text}, and no work was seen for that time` };
+    return proved(proof.text, [
+      ...proof.notTested,
+      `new work while ${service.group} is disconnected`,
+    ]);
   const isRelay = work[0]!.kind === 'publish';
   const came = isRelay
     ? `it then published ${counted(work.length, 'message')}`
@@ -190,14 +193,14 @@ async function outlastClient(
 }
 
 /**
- * What a relay publishes before the test goes on. It was at rest before, so that is the work which came while
- * it was cut off. With `recoverWithin`, the test has to go on at once.
+ * Returns what a relay publishes before the test goes on. A partition begins when the relay is idle, so
+ * these messages are for work that came during it. With `recoverWithin`, the test has to go on at once.
  */
 async function catchUp(
   { service, services, point, options, parts: { signal, traffic } }: Injection,
   sinceMs: number,
 ): Promise<Step[]> {
-  // Such a service may write its row only now.
+  // A handler that is still busy may give the relay its work after the partition.
   if (services.some(({ proxies }) => proxies.observer.process.inHand.isBusy)) return [];
   const quietMs =
     point.quiet === undefined ? QUIET_MS : parsePositiveDuration('quiet', point.quiet);

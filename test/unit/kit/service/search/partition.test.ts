@@ -39,6 +39,7 @@ it.each([
 );
 
 it.each([
+  [{ work: [] }, 'new work while shop is disconnected'],
   [{ limitsDeliveries: true }, 'a silent link that outlasts the max_deliver of shop'],
   [
     { expiry: { due: ['IN.a'], left: [], quiet: ['IN'] } },
