@@ -170,7 +170,7 @@ export class Coverage {
       ...this.#expiries(),
       ...givenUpDownstream(this.#baseline),
       ...shortWindows(this.#baseline),
-      ...excusesOf(this.#unproved.filter(isExcused)),
+      ...excusesOf(this.#unproved.filter(isExcused), this.#proved),
       ...this.#situations(),
       ...this.#withoutNotice(),
       ...this.#withoutLaterWork(),
@@ -404,16 +404,18 @@ function isExcused({ goal, proof, trial: { point } }: Result): boolean {
   return (goal?.handler ?? goal?.path) !== undefined && proof?.miss === 'handlerDone' && isEarliest;
 }
 
-function excusesOf(excused: readonly Result[]): string[] {
+function excusesOf(excused: readonly Result[], proved: ReadonlySet<Goal>): string[] {
   const handlers = excused.flatMap(({ goal }) => goal!.handler ?? []);
   const quick = [...new Set(handlers.map(({ of }) => of))];
+  const wasMet = [...proved].some(({ handler }) => handler && quick.includes(handler.of));
+  const signals = wasMet ? 'some signals' : 'a signal';
   const longestMs = maxOf(handlers.map(({ lengthMs }) => lengthMs));
   const why =
     longestMs < QUICK_MS
       ? 'too quick'
       : `mostly too quick, but up to ${duration(Math.ceil(longestMs))}`;
   return [
-    ...(quick.length === 0 ? [] : [`a signal in the handler of ${listed(quick)} (${why})`]),
+    ...(quick.length === 0 ? [] : [`${signals} in the handler of ${listed(quick)} (${why})`]),
     ...excused.flatMap(({ goal, trial: { point } }) =>
       goal!.mayNotRecur === true
         ? `an exchange of ${point!.service!} with ${point!.dependency!} that did not come again`

@@ -21,6 +21,7 @@ export function resultLines(coverage: Coverage, server: string, elapsedMs: numbe
   const byPoint = groupBy(trials, ({ point }) => pointKey(point!));
   const passed = Array.from(byPoint.values(), ([first]) => first!);
   const points = passed.map(({ point }) => point!);
+  const repeats = trials.length - passed.length;
   const isPass = coverage.decision.outcome === 'passed';
   const head = `${isPass ? 'passed' : 'the test did not fail'} at ${counted(passed.length, 'fault point')} in ${duration(elapsedMs)}`;
   return [
@@ -28,6 +29,7 @@ export function resultLines(coverage: Coverage, server: string, elapsedMs: numbe
     ...(passed.length === 0
       ? []
       : [head, ...table(passed.map((trial) => rowOf(trial, labelAmong(trial.point!, points))))]),
+    ...(repeats > 0 ? [`${counted(repeats, 'other trial')} met one of these points again`] : []),
     ...omissionLines(coverage.omitted),
     `on ${server}`,
     `not tested: ${coverage.notTested.join('; ')}`,

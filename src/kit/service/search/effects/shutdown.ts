@@ -93,7 +93,7 @@ export function metMessages(
 ): Proof {
   const during = `a message that arrives during the shutdown of ${group}`;
   const late = `a message at the end of the shutdown of ${group} (the test had no further one ready)`;
-  const between = `a message in each step of the shutdown of ${group} (they came up to ${duration(gapMs)} apart)`;
+  const between = `a message in each step of the shutdown of ${group} (some came ${duration(NAMED_FROM_MS)} or more apart)`;
   const untested = [
     ...(sent > 0 && gapMs >= NAMED_FROM_MS ? [between] : []),
     ...(sent === 0 ? [during] : []),

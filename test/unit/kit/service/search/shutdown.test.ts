@@ -8,7 +8,7 @@ import { proved } from '../../../../../src/kit/service/search/injection.js';
 import type { Destination } from '../../../../../src/kit/service/test-parts.js';
 import { deliveryOf } from '../../../../support/nats/steps.js';
 
-const SPARSE = 'a message in each step of the shutdown of shop (they came up to 810 ms apart)';
+const SPARSE = 'a message in each step of the shutdown of shop (some came 100 ms or more apart)';
 const LATE = 'a message at the end of the shutdown of shop (the test had no further one ready)';
 
 it('messages that a sibling can have taken prove nothing', () => {
