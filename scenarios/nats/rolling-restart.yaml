@@ -1,5 +1,5 @@
 # Each server in turn goes through lame-duck mode and restarts, under load.
-# Right: the stream and its mirror hold every acknowledged message.
+# Right: the stream and its mirror work without the last server, and hold every acknowledged message.
 version: 1
 name: a rolling restart
 streams:
@@ -9,4 +9,4 @@ streams:
 faults:
   - { id: first, stop: r1, lameDuck: true, at: 2s, restartAfter: 1s }
   - { id: second, stop: r2, lameDuck: true, after: first, delay: 8s, restartAfter: 1s }
-  - { stop: r3, lameDuck: true, after: second, delay: 8s, restartAfter: 1s }
+  - { stop: r3, lameDuck: true, after: second, delay: 8s }

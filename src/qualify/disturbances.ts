@@ -37,12 +37,27 @@ export interface Exit extends Span {
   readonly isWiped: boolean;
 }
 
-interface Upset extends Span {
-  /** The only streams that it acts on. Default: it acts on servers. */
-  readonly streams: readonly string[] | undefined;
+/** Servers that are down, frozen or cut off, while all others reach each other. */
+export interface Absence {
+  readonly servers: readonly string[];
+  readonly isPartition: boolean;
 }
 
+/** A time in which the same minority of the servers is away, and no other fault is in effect. */
+export interface Outage extends Span, Absence {}
+
+interface Reach {
+  /** The only streams that it acts on. Default: it acts on servers. */
+  readonly streams?: readonly string[] | undefined;
+  /** Unset: it does something else. */
+  readonly absence?: Absence | undefined;
+}
+
+interface Upset extends Span, Reach {}
+
 export class Disturbances {
+  /** How many servers the cluster has. */
+  serverCount = 1;
   /** Whether the faults have begun and are not over. */
   areOn = false;
   /** When the load began, and when they were over. */
@@ -66,8 +81,8 @@ export class Disturbances {
   }
 
   /** A fault begins that can lose messages or move leaders. @param lasts  until `release` */
-  upset(id: string, fromMs: number, lasts: boolean, streams?: readonly string[]): void {
-    this.#upsets.set(id, { fromMs, untilMs: lasts ? Infinity : fromMs, streams });
+  upset(id: string, fromMs: number, lasts: boolean, reach: Reach = {}): void {
+    this.#upsets.set(id, { fromMs, untilMs: lasts ? Infinity : fromMs, ...reach });
   }
 
   /** A step-down or a scaling was requested for this time. Each request can have acted, also without an answer. */
@@ -183,16 +198,35 @@ export class Disturbances {
   /** The times in which the load ran and no fault was in effect on any of these streams. */
   calmsOf(names: readonly string[]): Span[] {
     const end = { fromMs: this.overMs, untilMs: Infinity };
-    const own = [...this.#upsets.values()].filter(({ streams = names }) =>
-      streams.some((name) => names.includes(name)),
-    );
-    const upsets = [...own, end].sort((one, other) => one.fromMs - other.fromMs);
+    const upsets = [...this.#upsetsOf(names), end].sort((one, other) => one.fromMs - other.fromMs);
     let sinceMs = this.beganMs;
     return upsets.flatMap(({ fromMs, untilMs }) => {
       const calm = { fromMs: sinceMs, untilMs: fromMs };
       sinceMs = Math.max(sinceMs, untilMs);
       return calm.fromMs < calm.untilMs ? calm : [];
     });
+  }
+
+  /** Any other fault of these streams ends one. The last one has no end while it is going on. */
+  outagesOf(names: readonly string[]): Outage[] {
+    const upsets = this.#upsetsOf(names);
+    const timesMs = [...new Set(upsets.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs]))];
+    timesMs.sort((one, other) => one - other);
+    return timesMs.slice(0, -1).flatMap((fromMs, at): Outage[] => {
+      const active = upsets.filter((each) => each.fromMs <= fromMs && fromMs < each.untilMs);
+      const absences = active.flatMap(({ absence }) => absence ?? []);
+      const servers = [...new Set(absences.flatMap((each) => each.servers))].sort();
+      const isMinority = servers.length > 0 && 2 * servers.length < this.serverCount;
+      if (absences.length < active.length || !isMinority) return [];
+      const isPartition = absences.some((each) => each.isPartition);
+      return [{ fromMs, untilMs: timesMs[at + 1]!, servers, isPartition }];
+    });
+  }
+
+  #upsetsOf(names: readonly string[]): Upset[] {
+    return [...this.#upsets.values()].filter(({ streams = names }) =>
+      streams.some((name) => names.includes(name)),
+    );
   }
 
   /** What is sent after the returned time reaches a stream later than what was sent at `sentMs`. */

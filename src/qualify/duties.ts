@@ -25,6 +25,8 @@ export interface Duty extends Omit<Obstacle, 'amount'> {
   readonly endsWithLoad?: boolean;
   /** Whether its attempts compete, so that some rightly fail with a conflict. */
   readonly competes?: boolean;
+  /** Whether it may fail while any server is away. */
+  readonly needsAllServers?: boolean;
 }
 
 export interface Due extends Attempt {
@@ -37,7 +39,7 @@ export interface Due extends Attempt {
 /** The earliest time at which a sequence can be gone. */
 export type RemovedMs = (seq: number) => number;
 
-interface Duties {
+export interface Duties {
   readonly load: readonly Duty[];
   readonly copying: readonly Duty[];
   readonly workloads: readonly Duty[];
@@ -159,6 +161,7 @@ function workloadsOf({ steps }: TestedStream, room: Room): Duty[] {
       attempts,
       isSteady: true,
       competes: name === 'compareAndSet',
+      needsAllServers: name === 'lifecycle',
     };
   });
 }

@@ -18,7 +18,8 @@ import type { ClusterMonitor } from '../testbed/monitor.js';
 import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
-import type { Disturbances } from './disturbances.js';
+import type { Absence, Disturbances } from './disturbances.js';
+import { untilWorkingInOutage } from './outages.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import type { TestedStream } from './stream.js';
 import { untilWorking } from './upgrade-wait.js';
@@ -26,7 +27,7 @@ import { untilWorking } from './upgrade-wait.js';
 /** How long a fault that is due waits for its target, and a step-down for another leader. */
 const TARGET_WAIT_MS = 90_000;
 const STEP_MS = 5;
-/** A fault without an end of its own lasts for the scenario's duration, and this long after the last fault. */
+/** A fault without an end of its own lasts for the scenario's duration, and at least this long after the last fault. */
 const OPEN_ENDED_MIN_MS = 2_000;
 
 export interface FaultOutcome {
@@ -133,6 +134,7 @@ export class FaultSchedule {
 
   /** Resolves when every fault is over and every server runs again, or after the signal. */
   async run(signal: AbortSignal): Promise<void> {
+    const { plan, streams, disturbances } = this.#options;
     this.#startedMs = performance.now();
     signal.addEventListener('abort', () => this.#injector.release());
     await Promise.all(
@@ -145,13 +147,14 @@ export class FaultSchedule {
       }),
     );
     await until(() => this.#injector.isIdle, signal);
-    const leftMs = Math.max(OPEN_ENDED_MIN_MS, this.#options.plan.durationMs - this.#now());
+    const leftMs = Math.max(OPEN_ENDED_MIN_MS, plan.durationMs - this.#now());
     if (this.#injector.isDisturbed) await passes(leftMs, signal);
+    await untilWorkingInOutage([...streams.values()], plan.stallAtMostMs, disturbances, signal);
     if (signal.aborted) return;
     await this.#injector.healAll();
     for (const { outcome, atMs } of this.#progress.values())
       if (atMs !== null && lasts(outcome)) outcome.forMs ??= Math.round(this.#now() - atMs);
-    this.#options.disturbances.releaseAll(Date.now());
+    disturbances.releaseAll(Date.now());
   }
 
   readonly #now = (): number => performance.now() - this.#startedMs;
@@ -370,7 +373,10 @@ export class FaultSchedule {
       );
       if (outcome.kind === 'partition') disturbances.partitions.add(id);
       if (upsets(progress.fault))
-        disturbances.upset(id, fromMs, lasts(outcome), scopeOf(progress.fault));
+        disturbances.upset(id, fromMs, lasts(outcome), {
+          streams: scopeOf(progress.fault),
+          absence: absenceOf(progress),
+        });
       outcome.met = this.#metBy(progress, event);
     }
     if (links !== undefined) outcome.links = links.text;
@@ -411,6 +417,15 @@ function scopeOf({ action: { kind }, streams }: StreamFaultPlan): readonly strin
   return kind === 'stepDown' || kind === 'consumerStepDown' || kind === 'update'
     ? streams
     : undefined;
+}
+
+/** A server that can still send, or that only some others reach, may disturb every election. */
+function absenceOf({ fault: { action }, outcome, cutOff }: Progress): Absence | undefined {
+  if (!lasts(outcome) || action.kind === 'killAll') return undefined;
+  if (action.kind !== 'partition') return { servers: cutOff, isPartition: false };
+  const { links } = action;
+  const isClean = links.kind !== 'shape' && (!('way' in links) || links.way === 'both');
+  return isClean ? { servers: cutOff, isPartition: true } : undefined;
 }
 
 function lasts({ kind }: FaultOutcome): boolean {

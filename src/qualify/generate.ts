@@ -29,6 +29,7 @@ const FAULTS = { min: 2, max: 6 };
 /** Faults begin within this time. Those that last take up to `LASTS_MS`, which outlasts an election. */
 const BEGINS_MS = { min: 500, max: 20_000 };
 const LASTS_MS = { min: 500, max: 15_000 };
+const LAST_AT_MS = BEGINS_MS.max + LASTS_MS.max;
 /** By then the others have elected a leader. Upstream: raft.go, maxElectionTimeoutDefault. */
 const ELECTED_MS = 10_000;
 /** From the fault of one server to that of the next, if each gets one. */
@@ -145,7 +146,7 @@ export function generateScenario(seed: number, version: string): ExplicitScenari
   );
   // Two leaders at once need servers that are otherwise well, so this comes after the other faults.
   if (written.length > 0 && prng.chance('two leaders', 1, 3) && isAtLeast(version, [2, 10]))
-    faults.push({ ...unevenPartition(prng, written), at: `${BEGINS_MS.max + LASTS_MS.max}ms` });
+    faults.push({ ...unevenPartition(prng, written), at: `${LAST_AT_MS}ms` });
   // A stream in memory survives only as long as most of its replicas do.
   const crashes = faults.filter((fault) => 'restartAfter' in fault);
   const survives = (name: string): boolean =>
@@ -225,7 +226,15 @@ export function generateFaults(
   return [
     ...faults.filter((fault) => !(survivesNoRestart && 'restartAfter' in fault)),
     ...(canMiss ? eachInTurn(cluster, isVolatile) : []),
+    ...(seed % hands.length === 1 && !isVolatile ? lastOutage(configs, prng) : []),
   ];
+}
+
+/** It comes after the other faults, and lasts until the streams work without that server. */
+function lastOutage(configs: readonly StreamConfig[], prng: Prng): StreamFault[] {
+  const names = configs.flatMap((config) => (replicasOf(config) > 2 ? config.name : []));
+  if (names.length === 0) return [];
+  return [{ kill: 'leader', stream: prng.pick('stream', names), at: `${LAST_AT_MS}ms` }];
 }
 
 /** Meets every stream, wherever the servers have placed it. */

@@ -1,12 +1,20 @@
 /**
- * Finds the stalls between two faults. The second one may end a stall, as a restart often does. A
+ * Finds the stalls between two faults and during an outage. A restart often ends them. A
  * stall is a row of failed attempts, so a stream that has nothing to do has none.
  */
-import { maxOf, minOf } from '../base/collections.js';
-import { duration } from '../base/text.js';
+import { defined, maxOf, minOf } from '../base/collections.js';
+import { duration, listed } from '../base/text.js';
 import { hasSources } from './config.js';
-import type { Span } from './disturbances.js';
-import { DELIVERED_WITHIN_MS, dutiesOf, type Due, type Duty, type RemovedMs } from './duties.js';
+import type { Outage, Span } from './disturbances.js';
+import {
+  DELIVERED_WITHIN_MS,
+  dutiesOf,
+  type Due,
+  type Duties,
+  type Duty,
+  type RemovedMs,
+} from './duties.js';
+import { dutiesIn } from './outages.js';
 import type { Sighting } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { partsOf, type Obstacle } from './symptoms.js';
@@ -18,6 +26,8 @@ const FURTHER = 'further pauses';
 
 export interface PauseRules {
   readonly calms: readonly Span[];
+  /** Those in which it has to work. */
+  readonly outages: readonly Outage[];
   /** When the load and the faults were over. */
   readonly overMs: number;
   /** The longest time without progress that is no stall. */
@@ -37,7 +47,37 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   // A report comes after the delivery, so it is dated back.
   const consumers = duties.consumers(stuck.length === 0 ? null : rules.limitMs / 2);
   const others = stalled([...duties.workloads, ...consumers, ...duties.updates]);
-  return [...load, ...stuck, ...others, ...lateFollowers(stream, rules)];
+  const inOutages = rules.outages.flatMap((outage) => stallsIn(outage, duties, rules));
+  return [...load, ...stuck, ...others, ...inOutages, ...lateFollowers(stream, rules)];
+}
+
+/** The load, its parts and the workloads stall together, so they share one reason. */
+function stallsIn(outage: Outage, duties: Duties, rules: PauseRules): Obstacle[] {
+  const { servers } = outage;
+  const away = `while ${listed(servers)} ${servers.length === 1 ? 'was' : 'were'} away`;
+  const found = dutiesIn(outage, duties, rules.limitMs / 2).flatMap((duty): Obstacle[] => {
+    const ms = maxOf([0, ...rowsMs(duty.attempts, outage, rules)]);
+    if (ms <= rules.limitMs) return [];
+    const parts = duty.parts.map((part) => `${part} in an outage`);
+    return [{ ...stallFor(ms, duty, away), parts }];
+  });
+  const isOwn = ({ consumer }: Obstacle): boolean => consumer === undefined;
+  const own = found.filter(isOwn);
+  return [
+    ...own.slice(0, 1).map((first) => ({ ...first, ...partsOf(own) })),
+    ...found.filter((each) => !isOwn(each)),
+  ];
+}
+
+function stallFor(ms: number, { symptom, consumer, parts, text }: Duty, when: string): Obstacle {
+  return {
+    symptom,
+    ...defined({ consumer }),
+    parts,
+    amount: Math.ceil(ms / 1_000),
+    isFinal: true,
+    text: `for ${duration(ms)} ${when} ${text}`,
+  };
 }
 
 /** A copy is checked after its origins, so a stall of its followers after the faults may be over by then. */
@@ -74,7 +114,7 @@ function standstillsIn(own: readonly Sighting[]): Sighting[] {
 }
 
 function stallOf(duty: Duty, rules: PauseRules): Obstacle[] {
-  const { attempts, text, parts, endsWithLoad, isSteady: _, competes: __, ...rest } = duty;
+  const { attempts, parts, endsWithLoad } = duty;
   const inCalms = rules.calms.map((calm) => rowsMs(attempts, calm, rules));
   const atEndMs =
     endsWithLoad === true ? 0 : Math.max(lastRowMs(attempts, rules), laterRowMs(attempts, rules));
@@ -87,8 +127,7 @@ function stallOf(duty: Duty, rules: PauseRules): Obstacle[] {
     Math.max(countOf(inCalms.flat()), countOf([...inCalms.slice(0, -1).flat(), atEndMs])) - 1;
   const extent =
     further > 0 ? { parts: [...parts, FURTHER], amounts: { [FURTHER]: further } } : { parts };
-  const found = { ...rest, ...extent, amount: Math.ceil(ms / 1_000), isFinal: true };
-  return [{ ...found, text: `for ${duration(ms)} without a fault ${text}` }];
+  return [{ ...stallFor(ms, duty, 'without a fault'), ...extent }];
 }
 
 /** The length of each row of failures. */

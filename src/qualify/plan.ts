@@ -34,6 +34,7 @@ import { generateFaults } from './generate.js';
 import { SIZE_MIN } from './ledger.js';
 import { streamsScenarioSchema } from './schema.js';
 import type { StreamFault, StreamsScenario, StreamText } from './schema.js';
+import type { StallLimits } from './stall-limits.js';
 import {
   consumerNameOf,
   filtersOf,
@@ -66,12 +67,6 @@ export interface Load {
   readonly subjects: readonly string[];
   /** Patterns from which subjects are made that are used only once. */
   readonly wildcards: readonly string[];
-}
-
-/** For mirrors and streams with sources, and for the other streams. */
-export interface StallLimits {
-  readonly copies: number;
-  readonly others: number;
 }
 
 export interface StreamPlan extends WorkloadsPlan {

@@ -23,10 +23,11 @@ import { Entrances } from './entrances.js';
 import { fillBlocks } from './fill.js';
 import { Inventory } from './inventory.js';
 import { judgeStreams } from './judge.js';
+import { hasWorkedInOutages } from './outages.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
-import { BACKLOG, SKIPPABLE, TAIL_ORDER } from './untested.js';
+import { BACKLOG, OUTAGES, SKIPPABLE, TAIL_ORDER } from './untested.js';
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
@@ -122,6 +123,7 @@ export class Runner {
     const signal = this.#signal;
     const disturbances = this.#disturbances;
     const { servers } = bed.servers;
+    disturbances.serverCount = servers.length;
     this.events.begin();
     this.#options.onServers?.(bed);
     for (const { name, untilDied } of servers) {
@@ -327,6 +329,8 @@ export class Runner {
     await unlessAborted(Promise.all(publishing), signal);
     Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
     for (const { untested } of streams.filter(lacksWrites)) untested.push(SKIPPABLE.writes);
+    for (const stream of streams)
+      if (!hasWorkedInOutages(stream, this.#disturbances)) stream.untested.push(OUTAGES);
   }
 
   readonly #noteWait = (stream: string, seen: string | null): void => {

@@ -7,7 +7,7 @@ import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
-import type { StallLimits } from './plan.js';
+import { stallLimitOf, type StallLimits } from './stall-limits.js';
 import type { TestedStream } from './stream.js';
 import { THOUSANDTHS, type Obstacle } from './symptoms.js';
 
@@ -83,7 +83,7 @@ export class StallWatch {
   ): Promise<Obstacle | null> {
     const { monitor, signal, onWait, stallAtMostMs: limits } = this.#options;
     const stream = this.#stream;
-    const stallAtMostMs = timerMs ?? (stream.origin === null ? limits.others : limits.copies);
+    const stallAtMostMs = timerMs ?? stallLimitOf(stream, limits);
     const now = (): number => performance.now() - monitor.lateMs;
     let best = { progress: -Infinity, atMs: now() };
     let longestMs = 0;

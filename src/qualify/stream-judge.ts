@@ -11,7 +11,9 @@ import { misappliedLimits } from './discard-new.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
 import { copiedRefusals, falseDuplicates, storedRefusals } from './misreports.js';
+import { outagesOf } from './outages.js';
 import { pausesOf } from './pauses.js';
+import { stallLimitOf } from './stall-limits.js';
 import { isExplained } from './places.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
@@ -390,13 +392,14 @@ export class StreamJudge {
 
   #pauses({ removedMs }: Checked): Obstacle[] {
     const { disturbances, monitor, stallAtMostMs } = this.#options;
-    const limitMs = this.stream.origin === null ? stallAtMostMs.others : stallAtMostMs.copies;
+    const limitMs = stallLimitOf(this.stream, stallAtMostMs);
     const { overMs } = disturbances;
     const calms = disturbances.calmsOf(
       [this.stream, ...this.stream.origins].map(({ name }) => name),
     );
     const lateMsAt = (atMs: number): number => monitor.lateMsAt(atMs);
-    const pauses = pausesOf(this.stream, { calms, overMs, limitMs, lateMsAt, removedMs });
+    const outages = outagesOf(this.stream, disturbances);
+    const pauses = pausesOf(this.stream, { calms, outages, overMs, limitMs, lateMsAt, removedMs });
     const isNew = ({ parts: [own] }: Obstacle): boolean =>
       pauses.every(({ parts, consumer }) => consumer !== undefined || parts[0] !== own);
     return [...pauses, ...this.stream.mixedStalls.filter(isNew)];

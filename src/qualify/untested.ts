@@ -40,6 +40,8 @@ const FAULTS: readonly string[] = [
   'truncate',
   'consumerStepDown',
 ];
+/** Without one of these, it goes without saying that no replica was away. */
+const ABSENCES = ['kill', 'stop', 'lame duck', 'wipe', 'freeze', 'partition'];
 const DEPOSING = 'two leaders at once';
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
@@ -59,6 +61,7 @@ export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
+export const OUTAGES = 'work without one replica';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -77,6 +80,7 @@ const REMARKS = new Map([
   [DRAINING, ' (an even seed keeps none)'],
   [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
+  [OUTAGES, ' (a kill without restartAfter waits for that)'],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);
 /** Checks that the course of a run can prevent. */
@@ -163,6 +167,8 @@ export function untestedOf(
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const hasRemoved = (result?.removedByLimits ?? 0) > 0;
     const hasHeld = result?.verdict === 'held';
+    const survivesOutages =
+      ABSENCES.some((fault) => met.has(fault)) && configs.every((each) => replicasOf(each) > 2);
     const read = result?.consumers ?? [];
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault)),
@@ -172,7 +178,7 @@ export function untestedOf(
       ...idle.map(({ id }) => `the update ${id} (it changed nothing)`),
       isAlone && SINGLE_REPLICA,
       replicasOf(config) > 1 && !wasDeposed && DEPOSING,
-      ...(noted.get(name) ?? []),
+      ...(noted.get(name) ?? []).filter((topic) => topic !== OUTAGES || survivesOutages),
       (result?.servers.length ?? 0) === 0 && SKIPPABLE.content,
       (result?.symptoms.length ?? 0) > 0 && SKIPPABLE.behindSymptoms,
       (isQueue(config) || result?.matched === 0) &&

@@ -2,7 +2,7 @@
 import { passes } from '../io/waits.js';
 import type { Disturbances, Span } from './disturbances.js';
 import { isAwaited, noteUnmet, TOGETHER_MS } from './mixed-versions.js';
-import type { StallLimits } from './plan.js';
+import { stallLimitOf, type StallLimits } from './stall-limits.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_WORK } from './untested.js';
 
@@ -30,8 +30,7 @@ export async function untilWorking(
   if (wasStruck) for (const { untested } of streams) untested.push(MIXED_WORK);
   const fromMs = wasStruck ? dueMs : upgradedMs;
   const soFar = (): Span => ({ fromMs, untilMs: Date.now() });
-  const limitOf = ({ origin }: TestedStream): number =>
-    origin === null ? limits.others : limits.copies;
+  const limitOf = (stream: TestedStream): number => stallLimitOf(stream, limits);
   const isOpen = (stream: TestedStream): boolean =>
     isAwaited(stream, soFar(), limitOf(stream), dueMs);
   await passes(Math.max(0, fromMs + TOGETHER_MS - dueMs), signal);

@@ -47,7 +47,7 @@ it('a kill without a restart is over once every server runs again', () => {
 
 it('a step-down ends the calm only of its own streams and their copies', () => {
   const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 60 * SECOND });
-  disturbances.upset('stepDown', 30 * SECOND, false, ['A']);
+  disturbances.upset('stepDown', 30 * SECOND, false, { streams: ['A'] });
   const counts = [['A'], ['M', 'A'], ['B']].map((names) => disturbances.calmsOf(names).length);
   expect(counts).toEqual([2, 2, 1]);
 });

@@ -164,6 +164,7 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
   } as unknown as TestedStream;
   const rules = {
     calms: disturbances.calmsOf(['S']),
+    outages: [],
     overMs,
     limitMs: given.limitMs ?? 40_000,
     lateMsAt,

@@ -7,7 +7,11 @@ import type { Testbed } from '../../../../src/testbed/testbed.js';
 
 export type Harm = (admin: JetStreamAdmin, signal: AbortSignal) => Promise<void>;
 
-export async function runHarmed(fields: object, harm?: Harm): Promise<StreamsRun> {
+export async function runHarmed(
+  fields: object,
+  harm?: Harm,
+  onServers?: (bed: Testbed) => void,
+): Promise<StreamsRun> {
   const raw = { version: 1, name: 'a', duration: '2s', ...fields };
   const plan = planStreams({ raw, where: () => 'a' }, { readFile: () => '', canUpgrade: false });
   let bed: Testbed;
@@ -20,7 +24,10 @@ export async function runHarmed(fields: object, harm?: Harm): Promise<StreamsRun
   const result = await runStreams(plan, {
     setup: { binary: findServer(process.env)! },
     signal: new AbortController().signal,
-    onServers: (started) => void (bed = started),
+    onServers: (started) => {
+      bed = started;
+      onServers?.(bed);
+    },
     onPhase: (phase) => void (phase === 'publishing' && (harming = begin())),
   });
   over.abort();

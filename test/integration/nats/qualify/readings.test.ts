@@ -20,6 +20,7 @@ import {
   DRAINING,
   EMPTIED,
   INFO,
+  OUTAGES,
   SEVERAL_BLOCKS,
   SKIPPABLE,
 } from '../../../../src/qualify/untested.js';
@@ -525,6 +526,41 @@ onServers('the readings of a stream', () => {
     const { summary } = await runHarmed({ streams, faults });
     expect(summary.verdict).toBe('held');
     expect(summary.notTestedByStream['S']).not.toContain(SKIPPABLE.writes);
+  });
+
+  it('keep a killed leader down until the others work', async () => {
+    const faults = [{ kill: 'leader', at: '1ms' }];
+    const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
+    const { summary } = await runHarmed({ streams, faults });
+    expect(summary.verdict).toBe('held');
+    expect(summary.notTestedByStream['S']).not.toContain(OUTAGES);
+  });
+
+  it('find a stream that takes no load while a follower is down', async () => {
+    let servers: readonly NatsServer[] = [];
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its object
+    const { publish } = Publisher.prototype;
+    vi.spyOn(Publisher.prototype, 'publish').mockImplementation(async function (
+      this: Publisher,
+      subject,
+      ...rest
+    ) {
+      const isComplete = servers.every(({ isUp }) => isUp);
+      return await publish.call(this, isComplete ? subject : 'nowhere', ...rest);
+    });
+    const fields = {
+      streams: [{ config: { name: 'S', num_replicas: 3 } }],
+      faults: [{ kill: 'follower', at: '1s' }],
+      expect: { stallAtMost: '10s' },
+    };
+    const { summary } = await runHarmed(
+      fields,
+      undefined,
+      (bed) => (servers = bed.servers.servers),
+    );
+    expect(summary.streams[0]!.reasons).toContainEqual(
+      expect.stringMatching(/while n\d was away it took no message of its load/),
+    );
   });
 
   it('do not wait for the follower of a single replica', async () => {

@@ -1,0 +1,191 @@
+/** Work while servers are away. Three servers hold S, which is sent a message each second. */
+import { setImmediate } from 'node:timers/promises';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { createPrng } from '../../../src/base/prng.js';
+import { factsOfConfig } from '../../../src/qualify/config.js';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
+import type { Published } from '../../../src/qualify/ledger.js';
+import {
+  hasWorkedInOutages,
+  outagesOf,
+  untilWorkingInOutage,
+} from '../../../src/qualify/outages.js';
+import { pausesOf } from '../../../src/qualify/pauses.js';
+import type { TestedStream } from '../../../src/qualify/stream.js';
+
+const SECOND = 1_000;
+const LIMIT_MS = 40 * SECOND;
+const SECONDS = 200;
+
+type Seconds = readonly [from: number, until: number];
+type Away = readonly [server: string, ...Seconds];
+type Work = 'load' | 'deliveries' | 'deletes' | 'lifecycle';
+
+function disturbedBy(away: readonly Away[], isPartition = false): Disturbances {
+  const disturbances = Object.assign(new Disturbances(), { serverCount: 3 });
+  for (const [at, [server, from, until]] of away.entries()) {
+    const absence = { servers: [server], isPartition };
+    disturbances.upset(String(at), from * SECOND, true, { absence });
+    disturbances.release(String(at), until * SECOND);
+  }
+  return disturbances;
+}
+
+function streamOf(
+  failing: Partial<Record<Work, Seconds>> = {},
+  configs: readonly Json[] = [{ num_replicas: 3 }],
+  holders = ['n1', 'n2', 'n3'],
+): TestedStream {
+  const attemptsAt = (work: Work) =>
+    Array.from({ length: SECONDS }, (_, second) => {
+      const [from, until] = failing[work] ?? [0, 0];
+      return { atMs: second * SECOND, hasFailed: second >= from && second < until };
+    });
+  const messages = attemptsAt('load').map(({ atMs, hasFailed }, id): Published => {
+    return { id, subject: 'a', size: 100, sentMs: atMs, seq: hasFailed ? null : id + 1 };
+  });
+  const consumer = {
+    name: 'books',
+    selects: () => true,
+    firstDeliveriesMs: attemptsAt('deliveries').flatMap(({ atMs, hasFailed }) =>
+      hasFailed ? [] : atMs + 1,
+    ),
+    deliveredSeqs: new Map(messages.map((each) => [each, each.seq])),
+    acknowledgements: [],
+    redeliveries: {},
+  };
+  return {
+    name: 'S',
+    config: { name: 'S' },
+    origin: null,
+    origins: [],
+    ledger: { messages },
+    publisher: { acceptedSizes: [100], refused: [] },
+    periods: () => [{ facts: factsOfConfig({ name: 'S' }), fromMs: 0, untilMs: Infinity }],
+    revisions: { configs, confirmed: configs.at(-1), lags: new Map() },
+    subjectOf: ({ subject }: Published) => subject,
+    watch: { sightings: new Map(holders.map((server) => [server, []])) },
+    markers: new Map(),
+    updates: new Map(),
+    steps: new Map((['deletes', 'lifecycle'] as const).map((name) => [name, attemptsAt(name)])),
+    consumers: [consumer],
+  } as unknown as TestedStream;
+}
+
+function stallsOf(stream: TestedStream, disturbances: Disturbances): string[] {
+  const rules = {
+    calms: [],
+    outages: outagesOf(stream, disturbances),
+    overMs: SECONDS * SECOND,
+    limitMs: LIMIT_MS,
+    lateMsAt: () => 0,
+    removedMs: () => Infinity,
+  };
+  return pausesOf(stream, rules).map(({ text }) => text);
+}
+
+it.each<[Work, string[], string[]]>([
+  ['load', ['for 59 s while n2 was away it took no message of its load'], ['load']],
+  ['deliveries', ['for 1 min 0 s while n2 was away its consumer books delivered nothing new'], []],
+  ['deletes', ['for 59 s while n2 was away deletes failed'], []],
+  ['lifecycle', [], []],
+])('%s must go on without a server, and in a partition only the load', (work, down, cutOff) => {
+  const stream = streamOf({ [work]: [10, 70] });
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toEqual(down);
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]], true))).toHaveLength(cutOff.length);
+});
+
+it.each<[string, Json[], string[], number]>([
+  ['two replicas, of which one is away', [{ num_replicas: 2 }], ['n1', 'n2'], 0],
+  ['its only replica away', [{}], ['n2'], 0],
+  ['its only replica elsewhere', [{}], ['n1'], 1],
+  ['new replicas', [{}, { num_replicas: 3 }], ['n1', 'n2', 'n3'], 0],
+])('the stalls of a stream with %s', (_, configs, holders, count) => {
+  const stream = streamOf({ load: [10, 70] }, configs, holders);
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toHaveLength(count);
+});
+
+it.each<[string, Json, boolean, number]>([
+  ['a wipe', {}, true, 0],
+  ['a restart in memory', { storage: 'memory' }, false, 0],
+  ['an ordinary restart', {}, false, 1],
+])('a majority that has met %s', (_, config, isWiped, count) => {
+  const disturbances = disturbedBy([['n2', 10, 70]]);
+  disturbances.exit('n1', SECOND, isWiped);
+  const stream = streamOf({ load: [10, 70] }, [{ num_replicas: 3, ...config }]);
+  expect(stallsOf(stream, disturbances)).toHaveLength(count);
+});
+
+it('drawn faults make an outage of each second in which exactly one server is away', () => {
+  for (let seed = 0; seed < 200; seed++) {
+    const prng = createPrng(seed);
+    const away = Array.from({ length: prng.between('faults', 1, 4) }, (): Away => {
+      const from = prng.below('from', 50);
+      return [prng.pick('server', ['n1', 'n2', 'n3']), from, from + prng.between('for', 1, 40)];
+    });
+    const outages = disturbedBy(away).outagesOf(['S']);
+    for (let second = 0; second < 100; second++) {
+      const gone = new Set(
+        away.flatMap(([server, from, until]) => (from <= second && second < until ? server : [])),
+      );
+      const found = outages.filter(
+        ({ fromMs, untilMs }) => fromMs <= second * SECOND && second * SECOND < untilMs,
+      );
+      expect(found.flatMap(({ servers }) => servers)).toEqual(gone.size === 1 ? [...gone] : []);
+    }
+  }
+});
+
+it('an election that another fault causes starts the limit again', () => {
+  const disturbances = disturbedBy([['n2', 10, 70]]);
+  disturbances.upset('stepDown', 40 * SECOND, false, { streams: ['S'] });
+  expect(stallsOf(streamOf({ load: [10, 70] }), disturbances)).toEqual([]);
+});
+
+it.each<[string, Away[], Seconds, boolean]>([
+  ['after an election', [['n2', 10, 25]], [10, 19], true],
+  ['only after the return', [['n2', 10, 25]], [10, 25], false],
+  ['with a server that is back at once', [['n2', 10, 11]], [0, 0], false],
+  [
+    'in one outage, and another is short',
+    [
+      ['n1', 10, 15],
+      ['n2', 30, 35],
+    ],
+    [30, 35],
+    true,
+  ],
+  [
+    'in one outage, and another is long',
+    [
+      ['n1', 10, 15],
+      ['n2', 30, 60],
+    ],
+    [30, 60],
+    false,
+  ],
+])('a stream that works %s', (_, away, load, isTested) => {
+  expect(hasWorkedInOutages(streamOf({ load }), disturbedBy(away))).toBe(isTested);
+});
+
+it.each([
+  [25, 26, true],
+  [25, 27, false],
+  [Infinity, 69, true],
+  [Infinity, 70, false],
+])('the load fails until %d s, so at %d s the server stays away: %s', async (until, now, stays) => {
+  vi.setSystemTime(now * SECOND);
+  const over = new AbortController();
+  onTestFinished(() => {
+    over.abort();
+    vi.useRealTimers();
+  });
+  const waiting = untilWorkingInOutage(
+    [streamOf({ load: [10, until] })],
+    { copies: LIMIT_MS, others: LIMIT_MS },
+    disturbedBy([['n2', 10, Infinity]]),
+    over.signal,
+  );
+  expect(await Promise.race([waiting.then(() => false), setImmediate(true)])).toBe(stays);
+});
