@@ -4,7 +4,7 @@
  * the worker has acknowledged it, and then has no work left.
  */
 import { randomUUID } from 'node:crypto';
-import { maxOf, minOf, spread, sumOf } from '../../base/collections.js';
+import { maxOf, minOf, sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
@@ -17,7 +17,7 @@ import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
-import { foundInDelivery, SIZE_MIN, type Published } from '../ledger.js';
+import { foundInDelivery, type Published } from '../ledger.js';
 import { countedParts, shareOf, THOUSANDTHS, type Obstacle } from '../symptoms.js';
 import {
   DELIVERIES_UNREACHED,
@@ -29,6 +29,7 @@ import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { LongPull, type Probe } from './long-pull.js';
 import { Passes } from './passes.js';
+import { probesOf } from './probes.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
@@ -41,9 +42,6 @@ const LAPSES_MAX = 10;
 const DROPPED_MIN = { gaps: 4, deliveries: 10 };
 /** With a shorter wait, a redelivery can replace a delivery that a busy group has yet to commit. */
 const STEADY_WAIT_NS = 1e9;
-const PROBED_SUBJECTS_MAX = 4;
-const PROBE_HEADERS = { 'Lockstep-Probe': '1' };
-const OLD_PULL_MS = 4_000;
 
 export interface ConsumerResult {
   readonly name: string;
@@ -202,42 +200,18 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   #probes(): Probe[] {
-    const { publisher, ledger, mayLackMessages } = this.#context;
-    const examples = new Map(ledger.messages.map((each) => [each.subject, each]));
-    const own = publisher.subjects.filter(
-      (subject) => examples.has(subject) && this.selects(examples.get(subject)!),
-    );
-    const [first] = own;
-    if (first === undefined) return [];
-    const arrival = ({ seq }: Published, hasCome: () => boolean): (() => boolean) | null =>
-      seq === null ? null : hasCome;
-    const probeOf = (publish: () => Promise<Published>): Probe => ({
-      what: 'new message',
-      send: async () => {
-        const message = await publish();
-        return arrival(message, () => this.#deliveries.deliveredMs(message) > 0);
-      },
-    });
-    const plainOn = (subject: string): Probe => probeOf(() => publisher.publish(subject, SIZE_MIN));
-    const redelivery: Probe = {
-      what: 'redelivery',
-      dueMs: WAIT_NS_MAX / 1e6,
-      send: async () => {
-        const all = this.redeliveries['the ack wait'];
-        const { length: from } = all;
-        this.#dueMistakes = ['the ack wait'];
-        const message = await publisher.publish(first, SIZE_MIN);
-        return arrival(message, () => all.slice(from).some(({ hasFailed }) => !hasFailed));
-      },
+    const ignoreNext = (): (() => boolean) => {
+      const all = this.redeliveries['the ack wait'];
+      const { length: from } = all;
+      this.#dueMistakes = ['the ack wait'];
+      return () => all.slice(from).some(({ hasFailed }) => !hasFailed);
     };
-    return [
-      ...spread(own, PROBED_SUBJECTS_MAX).map(plainOn),
-      probeOf(async () => (await publisher.send(first, PROBE_HEADERS)).message),
-      ...(mayLackMessages() || this.#limitsDeliveries ? [] : [redelivery]),
-      { ...plainOn(first), ageMs: OLD_PULL_MS },
-      // A server may look at its old pulls only after a delivery.
-      plainOn(first),
-    ];
+    const mayNotReturn = this.#context.mayLackMessages() || this.#limitsDeliveries;
+    return probesOf(this.#context, {
+      selects: (message) => this.selects(message),
+      hasGot: (message) => this.#deliveries.deliveredMs(message) > 0,
+      ignoreNext: mayNotReturn ? null : ignoreNext,
+    });
   }
 
   /** @param delivery  null: one without a sequence, which cannot be acknowledged */

@@ -1,0 +1,54 @@
+/** The messages that a waiting pull has to get. */
+import { spread } from '../../base/collections.js';
+import { SIZE_MIN, type Published } from '../ledger.js';
+import { WAIT_NS_MAX } from './consumer-config.js';
+import type { Probe } from './long-pull.js';
+import type { Context } from './workload.js';
+
+const SUBJECTS_MAX = 4;
+const HEADERS = { 'Lockstep-Probe': '1' };
+const OLD_PULL_MS = 4_000;
+
+interface Worker {
+  readonly selects: (message: Published) => boolean;
+  readonly hasGot: (message: Published) => boolean;
+  /** Makes it ignore its next message, and returns whether that has come again. Null: it need not. */
+  readonly ignoreNext: (() => () => boolean) | null;
+}
+
+export function probesOf(
+  { publisher, ledger }: Pick<Context, 'publisher' | 'ledger'>,
+  { selects, hasGot, ignoreNext }: Worker,
+): Probe[] {
+  const examples = new Map(ledger.messages.map((each) => [each.subject, each]));
+  const own = publisher.subjects.filter(
+    (subject) => examples.has(subject) && selects(examples.get(subject)!),
+  );
+  const [first] = own;
+  if (first === undefined) return [];
+  const probeOf = (publish: () => Promise<Published>): Probe => ({
+    what: 'new message',
+    send: async () => {
+      const message = await publish();
+      return message.seq === null ? null : () => hasGot(message);
+    },
+  });
+  const plainOn = (subject: string): Probe => probeOf(() => publisher.publish(subject, SIZE_MIN));
+  const redeliveryAfter = (ignore: () => () => boolean): Probe => ({
+    what: 'redelivery',
+    dueMs: WAIT_NS_MAX / 1e6,
+    send: async () => {
+      const hasReturned = ignore();
+      const { seq } = await publisher.publish(first, SIZE_MIN);
+      return seq === null ? null : hasReturned;
+    },
+  });
+  return [
+    ...spread(own, SUBJECTS_MAX).map(plainOn),
+    probeOf(async () => (await publisher.send(first, HEADERS)).message),
+    ...(ignoreNext === null ? [] : [redeliveryAfter(ignoreNext)]),
+    { ...plainOn(first), ageMs: OLD_PULL_MS },
+    // A server may look at its old pulls only after a delivery.
+    plainOn(first),
+  ];
+}
