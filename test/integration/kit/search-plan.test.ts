@@ -78,6 +78,9 @@ const pointsOf = (baseline: Baseline, ...faults: ServiceFault[]): FaultPoint[] =
 /** Each of these kills is repeated with `dueAtStart`. */
 const alsoDue = <T>(kills: T[]): T[] => [...kills, ...kills];
 
+/** Before a publish, the first one also comes with all later messages held back. */
+const alsoOvertaken = <T>(kills: T[]): T[] => [...alsoDue(kills), kills[0]!];
+
 /** Ten messages of two kinds, which arrive 2 ms apart. */
 function work(
   handlersMs: readonly [number, number],
@@ -216,7 +219,10 @@ it('a quick handler gets one signal, also if messages queue up behind a slow fir
     const receivedMs = at < 6 ? at : 100;
     return { subject: 'in.a', receivedMs, beganMs: at === 0 ? 0 : ackedMs - 1, ackedMs };
   });
-  expect(pointsOf(baselineOf(messages), 'randomKill')).toMatchObject([{ at: 'work' }]);
+  expect(pointsOf(baselineOf(messages), 'randomKill')).toMatchObject([
+    { at: 'work', nth: 3 },
+    { at: 'work', nth: 3, hold: 4 },
+  ]);
 });
 
 it('kills in a batch aim at the first one, because a trial leaves the last one unfinished', () => {
@@ -378,7 +384,7 @@ describe('publishes', () => {
 
   it('of each kind get a point, also if a request ends before each ack', () => {
     const nths = pointsOf(beside(polls), 'killBeforePublish').map(({ nth }) => nth);
-    expect(nths).toEqual(alsoDue([2, 6]));
+    expect(nths).toEqual(alsoOvertaken([2, 6]));
     expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('tell them apart')]);
     expect(mixedPublishes(beside([]))).toEqual([]);
   });
@@ -637,7 +643,9 @@ it('so does a second publish that only some messages need', () => {
   );
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
-  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(alsoDue(['1', '1', '30']));
+  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(
+    alsoOvertaken(['1', '1', '30']),
+  );
 });
 
 it('each handler that publishes on one subject gets a point there', () => {
@@ -656,7 +664,7 @@ it('each handler that publishes on one subject gets a point there', () => {
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   expect(
     pointsOf(baselineOf(messages, { steps }), 'killBeforePublish').map(({ nth }) => nth),
-  ).toEqual(alsoDue([2, 7]));
+  ).toEqual(alsoOvertaken([2, 7]));
 });
 
 const PUBLISH = { service: 'shop', kind: 'publish', subject: 'out', isLost: false } as const;
@@ -868,6 +876,15 @@ it.each([
   expect(points.flatMap(({ hold = 0 }) => (hold > 0 && hold < 9 ? hold : []))).toEqual(holds);
 });
 
+it('newer messages also overtake one of each kind whose handler has only begun', () => {
+  const baseline = baselineOf(work([20, 20], 'serial', (at) => at % 2));
+  const held = pointsOf(baseline, 'randomKill').filter(({ hold = 0 }) => hold > 0 && hold < 9);
+  expect(held).toMatchObject([
+    { subject: 'in.created', delay: '1ms', hold: 4 },
+    { subject: 'in.paid', delay: '1ms', hold: 5 },
+  ]);
+});
+
 it('a partition that meets two kinds in hand stands for neither', () => {
   const baseline = baselineOf(work([20, 20], 'serial', (at) => Number(at === 2)));
   expect(sourcesLeftOut(baseline)).toEqual([
@@ -986,7 +1003,10 @@ it('a publish is followed by the last message of the kind that is at work', () =
   const publishes = messages.map(({ beganMs }) => ({ ...PUBLISH, label: '', atMs: beganMs + 9 }));
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const baseline = { ...baselineOf(messages, { steps }), sentSingly: 10 };
-  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual(alsoDue([5, 10]));
+  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual([
+    ...alsoDue([5, 10]),
+    3,
+  ]);
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {
@@ -1357,7 +1377,7 @@ describe('the result', () => {
     const [first] = goalsWith({ hold: 0 }, [trials[0]!.goal]);
     for (const { point, goal } of [
       ...trials,
-      { ...trials[0]!, goal: { ...first!, isForBacklog: true } },
+      { ...trials[0]!, goal: { ...first!, hasOtherHold: true } },
     ])
       coverage.add(
         { trial: { point, outcome: 'passed' }, proof: proved(''), failure: null } as never,

@@ -25,7 +25,7 @@ export function backlogGoals(
   });
   const unmet = [...groupBy(queued, ({ source }) => source).values()]
     .filter((own) => !own.some(({ isMet }) => isMet))
-    .map(([first]) => ({ ...first!.goal, isForBacklog: true }));
+    .map(([first]) => ({ ...first!.goal, hasOtherHold: true }));
   return goalsWith({ hold: 0 }, unmet);
 }
 

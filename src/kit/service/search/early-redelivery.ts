@@ -64,6 +64,7 @@ export async function redeliverEarly(
   const positions = new Map<string, { readonly text: string; readonly sinceMs: number }>();
   /** When each consumer last had a newer message to come. */
   const fedMs = new Map<string, number>();
+  const lastSeqs = new Map<string, number>();
   const askedMs = new Map<string, number>();
   const fromMs = Date.now();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
@@ -79,6 +80,10 @@ export async function redeliverEarly(
       const [key, position] = [`${stream}.${name}`, `${deliveries} ${pending}`];
       const isStill = positions.get(key)?.text === position;
       if (!isStill) positions.set(key, { text: position, sinceMs: Date.now() });
+      const lastSeq = numberOf(delivered['stream_seq']);
+      // With few slots, a consumer is full at each look, though newer messages pass.
+      if (lastSeq > (lastSeqs.get(key) ?? lastSeq)) fedMs.set(key, Date.now());
+      lastSeqs.set(key, lastSeq);
       // The ack of a later message would cover the pending ones, so they have to come first.
       const isCumulative = config['ack_policy'] === 'all';
       if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
@@ -87,7 +92,7 @@ export async function redeliverEarly(
       if (hasNewer) fedMs.set(key, Date.now());
       if (mayBeOvertaken && hasNewer) continue;
       const record = traffic.stream(stream).consumer(name);
-      const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
+      const last = Math.min(lastSeq, floor + SEQUENCES_MAX);
       if (mayBeOvertaken && Date.now() < (fedMs.get(key) ?? fromMs) + OTHER_STAGES_MS) {
         const quietMs = traffic.quietMs ?? 0;
         const mayActLater =

@@ -45,7 +45,7 @@ interface Use {
   readonly dependency: string;
   /** For each path of each kind of message that needs it, in the order of the exchanges. */
   readonly handlers: readonly (readonly Goal[])[];
-  /** The same for the first message of a path, if it needs more exchanges than a typical one. */
+  /** The same for the first message of a path, if it needs another number of exchanges than a typical one. */
   readonly firsts: readonly (readonly Goal[])[];
   /** The names of those paths. */
   readonly needing: readonly string[];
@@ -82,24 +82,16 @@ function canLose(part: ExchangePart, goal: Goal): boolean {
   return part === 'response' ? goal.isUnanswered !== true : isKnownByRequest(goal);
 }
 
+/** The first message may create what the others find, as an account. Or it only connects, which need not recur. */
 export function atExchanges(part: ExchangePart): PointFinder {
   return ({ baseline }) =>
-    unlessUnused(baseline, (use) =>
-      groupsOf(use)
+    unlessUnused(baseline, (use) => {
+      const firsts = use.firsts.map((own) => own.map((goal) => ({ ...goal, mayNotRecur: true })));
+      return [...groupsOf(use), ...firsts]
         .flatMap((goals) => ends(goals, EXCHANGES_MAX))
-        .filter((goal) => canLose(part, goal)),
-    );
+        .filter((goal) => canLose(part, goal));
+    });
 }
-
-/** The first message may create what the others find, as an account. Its other exchanges only connect, so it gets just the kills. */
-export const forKills: PointFinder = (setting) => {
-  const goals = atExchanges('response')(setting);
-  if ('cause' in goals) return goals;
-  const firsts = usesIn(setting.baseline)
-    .flatMap((use) => use.firsts.flatMap((own) => ends(own, EXCHANGES_MAX)))
-    .filter((goal) => canLose('response', goal));
-  return [...goals, ...firsts.map((goal) => ({ ...goal, mayNotRecur: true }))];
-};
 
 /** A client may take an orderly close for that of an idle connection, and repeat its request. Or it takes it for a success. */
 export function atResetsAndCloses(part: ExchangePart): PointFinder {
@@ -184,8 +176,10 @@ function aroundResponses(goals: readonly Goal[], { keepsConnections }: Use): Goa
 /** The exchanges that get no point, in words. */
 export function exchangesLeftOut(baseline: Baseline): string[] {
   return usesIn(baseline).flatMap((use) => {
-    const { service, dependency, handlers, background, keepsConnections } = use;
-    const count = [...handlers, background].flatMap((goals) => goals.slice(EXCHANGES_MAX)).length;
+    const { service, dependency, handlers, firsts, background, keepsConnections } = use;
+    const count = [...handlers, ...firsts, background].flatMap((goals) =>
+      goals.slice(EXCHANGES_MAX),
+    ).length;
     const between = `${service.name} with ${dependency}`;
     const isInParts = service.exchanges.some(
       (each) => each.dependency === dependency && each.restMs !== undefined,
@@ -486,7 +480,7 @@ function longestOf(handler: Handler): Handler[] {
 
 function firstOf(handler: Handler): Handler[] {
   const first = handler.all[0]!;
-  return first.own.length > handler.typical.own.length
+  return first.own.length !== handler.typical.own.length
     ? [{ ...handler, typical: first, usual: [first] }]
     : [];
 }

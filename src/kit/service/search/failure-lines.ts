@@ -4,9 +4,10 @@ import { getOrInsert } from '../../../base/collections.js';
 import { LockstepError, toErrorData } from '../../../base/errors.js';
 import { counted, printable } from '../../../base/text.js';
 import { IntervalSet } from '../../../core/stream/intervals.js';
-import type { Step } from '../proxy/traffic.js';
+import type { Step, TimedStep } from '../proxy/traffic.js';
 import { sequencesText } from '../records.js';
 import type { Circumstances } from './circumstances.js';
+import { FAULTS } from './faults.js';
 import { pointText } from './point-text.js';
 import type { SearchFailure, Trial } from './report.js';
 import type { TrialRun } from './trial.js';
@@ -36,9 +37,27 @@ export function failureLines(
     ...(mayBeEarly ? [UNSETTLED] : []),
     ...timeline.summary(),
     ...(nats.armed?.isReached === true ? circumstanceLines(nats.armed.circumstances) : []),
+    ...(nats.armed?.isReached === true
+      ? silenceLines(failure, nats.parts.traffic.steps, nats.armed.circumstances)
+      : []),
     ...(pin === null ? [] : [`pin it: ${pin}`]),
     ...doubtsAbout(run.trial, failure, wasBesideOthers),
   ].map(printable);
+}
+
+/** A service that pauses for long after an error looks like one that has dropped its message. */
+function silenceLines(
+  { point }: SearchFailure,
+  steps: readonly TimedStep[],
+  { beganMs, inHand }: Circumstances,
+): string[] {
+  if (point === null || FAULTS[point.fault].hits !== 'publish' || inHand.length > 0) return [];
+  const hasGoneOn = steps.some(
+    ({ service, kind, atMs, isLost }) =>
+      service === point.service && kind === 'publish' && !isLost && atMs > beganMs,
+  );
+  const advice = 'if it retries only after a pause, give settled() a longer quiet';
+  return hasGoneOn ? [] : [`${point.service!} published nothing after the fault: ${advice}`];
 }
 
 function headOf(

@@ -15,7 +15,7 @@ import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
 import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
-import { atResetsAndCloses, forKills, forOutages } from './exchange-points.js';
+import { atExchanges, atResetsAndCloses, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -248,7 +248,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'response',
     hits: 'process',
-    points: forKills,
+    points: atExchanges('response'),
     effect: kill,
     proof: dependency.withheld,
     happens: 'A dependency does its work, and the service is killed before it hears of that.',

@@ -19,8 +19,8 @@ export interface Goal {
   readonly handler?: { readonly of: string; readonly lengthMs: number; readonly isQuick: boolean };
   /** If its messages take several paths, and these points are for an unusual one. */
   readonly path?: Aim;
-  /** Whether it repeats a single one of the other goals, so that the fault meets a backlog. */
-  readonly isForBacklog?: boolean;
+  /** It repeats another goal, so that it meets a backlog or newer messages overtake its own. */
+  readonly hasOtherHold?: boolean;
   /** Of a point at an exchange: what recognises it. */
   readonly shape?: Shape;
   /** The same by its words, whatever came before it. */

@@ -40,15 +40,20 @@ export async function timeLimitsOf(
   const written = new Set(
     traffic.steps.flatMap(({ kind, stream }) => (kind === 'publishAck' ? stream! : [])),
   );
+  const published = new Set(
+    traffic.steps.flatMap(({ kind, subject }) => (kind === 'publish' ? subject : [])),
+  );
   const found = { limits: [] as Limit[], expiries: [] as Limit[] };
-  for (const stream of traffic.subjectsWithIds.size + written.size === 0
+  for (const stream of traffic.subjectsWithIds.size + written.size + published.size === 0
     ? [own]
     : await admin.streamNames()) {
     const config = objectOf((await admin.streamInfo(stream))['config']);
     const { subjects = [] } = config as { subjects?: string[] };
     const age = { what: `the max_age of ${stream}`, ms: numberOf(config['max_age']) / 1e6 };
     if (age.ms > 0 && stream === own) found.limits.unshift(age);
-    if (age.ms > 0 && written.has(stream)) found.expiries.push(age);
+    // A publish need not ask for a response.
+    if (age.ms > 0 && (written.has(stream) || takesAny(subjects, published)))
+      found.expiries.push(age);
     const ms = numberOf(config['duplicate_window']) / 1e6;
     if (getsIds(stream, subjects, traffic))
       found.limits.push({ what: `the duplicate window of ${stream}`, ms });
@@ -62,11 +67,11 @@ export async function timeLimitsOf(
  * @internal
  */
 export function getsIds(stream: string, subjects: readonly string[], traffic: Traffic): boolean {
-  const withIds = [...traffic.subjectsWithIds.keys()];
-  return (
-    traffic.streamsWithIds.has(stream) ||
-    subjects.some((pattern) => withIds.some((each) => matches(pattern, each)))
-  );
+  return traffic.streamsWithIds.has(stream) || takesAny(subjects, traffic.subjectsWithIds.keys());
+}
+
+function takesAny(patterns: readonly string[], subjects: Iterable<string>): boolean {
+  return [...subjects].some((subject) => patterns.some((pattern) => matches(pattern, subject)));
 }
 
 /**

@@ -4,7 +4,11 @@ import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import type { ConsumerRecord } from '../../../../../src/kit/service/records.js';
 import { redeliverEarly } from '../../../../../src/kit/service/search/early-redelivery.js';
-import { whyNotYet, whyWait } from '../../../../../src/kit/service/search/time-limits.js';
+import {
+  timeLimitsOf,
+  whyNotYet,
+  whyWait,
+} from '../../../../../src/kit/service/search/time-limits.js';
 import { deliveryOf } from '../../../../support/nats/steps.js';
 
 const CONFIG = { ack_wait: 30e9 };
@@ -25,13 +29,14 @@ function recordAfter(...answers: string[]): ConsumerRecord {
     .consumer('c');
 }
 
-/** How many naks lockstep sends amid a fault, while the server twice reports seq 1 as pending. */
+/** How many naks lockstep sends amid a fault, while the server keeps reporting seq 1 as pending. */
 async function naksFor(
   traffic: Traffic,
-  state: object,
+  state: object | ((round: number) => object),
   observer = new ClientObserver(traffic, 'relay'),
+  looks = 2,
 ): Promise<number> {
-  const info = { delivered: { stream_seq: 1, consumer_seq: 1 }, num_ack_pending: 1, ...state };
+  const usual = { delivered: { stream_seq: 1, consumer_seq: 1 }, num_ack_pending: 1 };
   const publish = vi.fn();
   const over = new AbortController();
   let rounds = 0;
@@ -39,10 +44,13 @@ async function naksFor(
     await round({
       streamNames: () => ['S'],
       consumerNames: () => ['c'],
-      consumerInfo: () => info,
+      consumerInfo: () => ({
+        ...usual,
+        ...(typeof state === 'function' ? (state(rounds) as object) : state),
+      }),
       connection: { publish },
     });
-    if (++rounds === 2) over.abort();
+    if (++rounds === looks) over.abort();
   };
   const parts = {
     client: { ask },
@@ -168,4 +176,32 @@ it.each([
 it('what a newer message has begun gets the quiet of the test', async () => {
   const traffic = Object.assign(new Traffic(), { quietMs: 9_000 });
   expect(await naksFor(traffic, {})).toBe(0);
+});
+
+it('newer messages that keep the last slot full still go first', async () => {
+  using clock = vi.spyOn(Date, 'now').mockReturnValue(1e12);
+  const traffic = new Traffic();
+  const { back } = new Connection(new ClientObserver(traffic, 'worker'), null, () => 0);
+  const stateAt = (round: number): object => {
+    const seq = round === 0 ? 2 : 3;
+    clock.mockReturnValue(1e12 + (round === 0 ? 0 : 15_000));
+    if (round < 2) back.write(`MSG jobs 1 $JS.ACK.S.c.1.${seq}.${seq}.0.0 0\r\n\r\n`);
+    const delivered = { stream_seq: seq, consumer_seq: seq };
+    return { delivered, num_ack_pending: 3, num_pending: 5, config: { max_ack_pending: 3 } };
+  };
+  expect(await naksFor(traffic, stateAt, undefined, 3)).toBe(0);
+});
+
+it('a mark that is published without asking for a response expires too', async () => {
+  const traffic = new Traffic();
+  const { there } = new Connection(new ClientObserver(traffic, 'worker'), null, () => 0);
+  there.write('PUB seen.a 0\r\n\r\n');
+  const admin = {
+    streamNames: () => ['SEEN', 'OTHER'],
+    streamInfo: (name: string) => ({
+      config: { subjects: [`${name.toLowerCase()}.*`], max_age: 10e9 },
+    }),
+  };
+  const { expiries } = await timeLimitsOf('S', traffic, admin as never);
+  expect(expiries).toEqual([{ what: 'the max_age of SEEN', ms: 10_000 }]);
 });

@@ -7,7 +7,6 @@ import {
   atExchanges,
   atResetsAndCloses,
   exchangesLeftOut,
-  forKills,
   forOutages,
 } from '../../../../../src/kit/service/search/exchange-points.js';
 import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
@@ -100,12 +99,22 @@ it('the exchange of a message that ends in a term gets its own point', () => {
   expect(goals.map(({ points: [point] }) => point!.nth)).toEqual([2, 6]);
 });
 
-it('the exchanges of a first message that needs more than the others get kills', () => {
-  const sent = MESSAGES.map(({ beganMs }) => [beganMs + 5, 50, 1] as const);
-  const baseline = baselineOf(onConnection([[1, 70, 1], [3, 90, 2], ...sent]));
-  const goals = forKills({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
-  const places = goals.map(({ points: [point] }) => `${point!.nth ?? 'ready'}.${point!.exchange!}`);
-  expect(places).toEqual(['2.1', '1.1', '1.2', '1.3']);
+it.each([
+  ['more than the others', 3, 1, ['2.1', '1.1', '1.2', '1.3']],
+  ['fewer', 1, 2, ['2.1', '2.2', '1.1']],
+  ['the only one', 1, 0, ['1.1']],
+])('the exchanges of a first message get points if it needs %s', (_, first, other, places) => {
+  const sent = MESSAGES.flatMap(({ beganMs }, nth) =>
+    Array.from(
+      { length: nth === 0 ? first : other },
+      (_, at) => [beganMs + 1 + at, 50, 1] as const,
+    ),
+  );
+  const setting = { baseline: baselineOf(onConnection(sent)), options: {}, prng: createPrng(1) };
+  for (const part of ['request', 'response'] as const) {
+    const points = (atExchanges(part)(setting) as Goal[]).map(({ points }) => points[0]!);
+    expect(points.map(({ nth = 'ready', exchange }) => `${nth}.${exchange!}`)).toEqual(places);
+  }
 });
 
 it('a poll outside the handlers gets an orderly close too', () => {

@@ -97,3 +97,16 @@ it.each([
   const lines = failureLines(run, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false);
   expect(lines.join().includes('nats.settled()')).toBe(hasHint);
 });
+
+it.each([
+  [[], true],
+  [[{ service: 'relay', kind: 'publish', atMs: 2, isLost: false }], false],
+])('after a refusal and the steps %j, it suggests a longer quiet: %s', (steps, hasHint) => {
+  const circumstances = Object.assign(new Circumstances(), { beganMs: 1 });
+  const parts = { traffic: { redactor: new Traffic().redactor, steps } };
+  const own = { parts, armed: { isReached: true, circumstances } };
+  const run = { trial: {}, failure: { ...failure, nats: own } } as never;
+  const point = { fault: 'refusePublish', service: 'relay' } as const;
+  const lines = failureLines(run, { point, pin: null, repeats: 0, failedAgain: 0 }, false);
+  expect(lines.join().includes('a longer quiet')).toBe(hasHint);
+});
