@@ -3,6 +3,7 @@ import { getOrInsert, maxOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
 import { firstSeqOf, FULL_REFUSAL, hasSources } from './config.js';
 import { SIZE_MIN, type Published } from './ledger.js';
+import { SHORT_LIVED } from './publisher.js';
 import { Room } from './room.js';
 import { countBelow, windowOf, type Sighting } from './sightings.js';
 import type { TestedStream } from './stream.js';
@@ -123,8 +124,9 @@ function loadOf(
     for (const part of sizes.has(size) ? own : ofOthers)
       getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
   }
+  // No later message would end the failures on a subject that falls idle.
   return [...parts]
-    .filter(([part, { length }]) => steady.has(part) || length > 1)
+    .filter(([part, { length }]) => steady.has(part) || length > SHORT_LIVED.places.length)
     .map(([part, attempts]) => {
       return {
         symptom: 'unavailable',

@@ -2,9 +2,6 @@
  * A connection to each server, which never moves to another. The run's own connection has one
  * server at a time, so it would write on only one side of a partition, and try no other's routes.
  */
-import { isDeepStrictEqual } from 'node:util';
-import { numberOf, objectOf } from '../base/json.js';
-import { grouped } from '../base/text.js';
 import { disposeAll } from '../io/closing.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { Testbed } from '../testbed/testbed.js';
@@ -48,27 +45,4 @@ export class Entrances implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return disposeAll(this.#clients.values());
   }
-}
-
-/** How an info or a get through another connection differs; null: it does not. Errors: timeout, originRefused. */
-export async function otherAnswer(
-  stream: string,
-  own: JetStreamAdmin,
-  other: JetStreamAdmin,
-): Promise<string | null> {
-  const rangeBy = async (admin: JetStreamAdmin): Promise<[first: number, last: number]> => {
-    const state = objectOf((await admin.streamInfo(stream))['state']);
-    return [numberOf(state['first_seq']), numberOf(state['last_seq'])];
-  };
-  const [first, last] = await rangeBy(own);
-  const [, otherLast] = await rangeBy(other);
-  if (otherLast < last) return `its info ends at ${grouped(otherLast)} of ${grouped(last)}`;
-  for (const seq of [first, last].filter((each) => each > 0)) {
-    const given = await other.messageAt(stream, seq);
-    // Asked second, so that a removal between the two gets is no difference.
-    const stored = await own.messageAt(stream, seq);
-    if (stored !== null && !isDeepStrictEqual(given, stored))
-      return `a get of ${grouped(seq)} finds ${given === null ? 'no' : 'another'} message`;
-  }
-  return null;
 }

@@ -3,8 +3,10 @@
  * their cluster. A seed gives the same scenario for every version of the server, apart from the keys
  * that it does not know. The faults stay within what servers promise: no file is truncated and no store is wiped.
  */
+import { maxOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { slotsOf } from '../base/member.js';
+import { toleratedOf } from '../base/membership.js';
 import { createPrng, type Prng } from '../base/prng.js';
 import { isAtLeast } from '../nats/version.js';
 import {
@@ -230,11 +232,14 @@ export function generateFaults(
   ];
 }
 
-/** It comes after the other faults, and lasts until the streams work without that server. */
+/** The largest minority of a stream's replicas goes after the other faults, until the streams work without it. */
 function lastOutage(configs: readonly StreamConfig[], prng: Prng): StreamFault[] {
-  const names = configs.flatMap((config) => (replicasOf(config) > 2 ? config.name : []));
-  if (names.length === 0) return [];
-  return [{ kill: 'leader', stream: prng.pick('stream', names), at: `${LAST_AT_MS}ms` }];
+  const spared = maxOf(configs.map((config) => toleratedOf(replicasOf(config))));
+  if (spared === 0) return [];
+  const largest = configs.filter((config) => toleratedOf(replicasOf(config)) === spared);
+  const { name: stream } = prng.pick('stream', largest);
+  const first = { kill: 'leader', stream, at: `${LAST_AT_MS}ms` };
+  return spared === 1 ? [first] : [first, { kill: 'follower', stream, at: first.at }];
 }
 
 /** Meets every stream, wherever the servers have placed it. */

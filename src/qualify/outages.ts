@@ -1,9 +1,10 @@
 /** A stream that keeps a majority of its replicas has to work while the other servers are away. */
-import { maxOf } from '../base/collections.js';
+import { getOrInsert } from '../base/collections.js';
 import { poll } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
 import type { Disturbances, Outage } from './disturbances.js';
 import { dutiesOf, type Duties, type Duty } from './duties.js';
+import { openRowOf, partsIn, recurringIn, removalsIn, type Part } from './lapses.js';
 import { stallLimitOf, type StallLimits } from './stall-limits.js';
 import type { TestedStream } from './stream.js';
 
@@ -11,8 +12,10 @@ import type { TestedStream } from './stream.js';
 const GONE_AFTER_MS = 1_000;
 /** An election, and the time-out of a request that it has lost. */
 const ELECTED_WITHIN_MS = 15_000;
-/** A row of failures begins after the fault, and its last requests are still under way. */
-const STALL_SHOWS_WITHIN_MS = 20_000;
+/** Servers take a peer for lost after 10 s, and what fails from then on needs time to show. Upstream: raft.go, lostQuorumIntervalDefault. */
+const AWAY_MIN_MS = 20_000;
+/** The last requests of a row of failures are still under way. */
+const STALL_SHOWS_WITHIN_MS = 10_000;
 const LOOK_EVERY_MS = 1_000;
 
 /** Those in which the stream and all that it copies have to work. */
@@ -47,55 +50,61 @@ export function dutiesIn({ isPartition }: Outage, duties: Duties, leadMs: number
   return [...duties.load, ...duties.copying, ...workloads, ...duties.consumers(leadMs)];
 }
 
-/** Whether each kind of steady work has succeeded, or none of it is left to do. */
-function hasWorked(outage: Outage, duties: Duties): boolean {
-  const { fromMs, untilMs } = outage;
-  const goneMs = fromMs + GONE_AFTER_MS;
-  const steady = dutiesIn(outage, duties, null).filter(({ isSteady }) => isSteady);
-  const isDone = ({ attempts, symptom }: Duty): boolean => {
-    const own = attempts.filter(({ atMs }) => atMs >= fromMs && atMs < untilMs - GONE_AFTER_MS);
-    const doneMs = maxOf(own.flatMap(({ atMs, hasFailed }) => (hasFailed ? [] : atMs)));
-    // A copy or a consumer may have been sent nothing.
-    return (
-      doneMs >= goneMs || (symptom !== 'unavailable' && own.every(({ atMs }) => atMs <= doneMs))
-    );
-  };
-  return untilMs > goneMs + GONE_AFTER_MS && steady.every(isDone);
+function workIn(stream: TestedStream, outage: Outage): Part[] {
+  return partsIn(dutiesIn(outage, dutiesOf(stream, removalsIn(stream)), null), outage);
+}
+
+/** Whether each kind of steady work has succeeded, and nothing is still failing at the end. */
+function hasWorked(stream: TestedStream, outage: Outage): boolean {
+  const goneMs = outage.fromMs + GONE_AFTER_MS;
+  const span = { ...outage, untilMs: outage.untilMs - GONE_AFTER_MS };
+  const hasBegun = ({ attempts, symptom, isSteady, kind }: Part): boolean =>
+    isSteady !== true ||
+    // A workload draws its kinds, and a copy or a consumer may have been sent nothing.
+    ((kind !== undefined || symptom !== 'unavailable') &&
+      attempts.every(({ atMs }) => atMs < goneMs)) ||
+    attempts.some(({ atMs, hasFailed }) => !hasFailed && atMs >= goneMs);
+  const hasLapses = (part: Part): boolean =>
+    !outage.isPartition &&
+    recurringIn(part, span, stream).some(({ atMs }) => atMs > span.fromMs + ELECTED_WITHIN_MS);
+  const works = (part: Part): boolean =>
+    hasBegun(part) && openRowOf(part, span).length === 0 && !hasLapses(part);
+  return span.untilMs > goneMs && workIn(stream, span).every(works);
 }
 
 /** Whether it has worked without a server that has a copy of it, and in each outage that outlasted an election. */
 export function hasWorkedInOutages(stream: TestedStream, disturbances: Disturbances): boolean {
-  const duties = dutiesOf(stream, () => 0);
   const own = outagesOf(stream, disturbances).filter(({ servers }) =>
     servers.some((server) => stream.watch.sightings.has(server)),
   );
-  const idle = own.filter((outage) => !hasWorked(outage, duties));
+  const hasClients = stream.consumers.length + stream.steps.size > 0;
+  const worked = own.filter((outage) => hasWorked(stream, outage));
   return (
-    idle.length < own.length &&
-    idle.every(({ fromMs, untilMs }) => untilMs - fromMs <= ELECTED_WITHIN_MS)
+    worked.some(({ isPartition }) => !(isPartition && hasClients)) &&
+    own.every((each) => worked.includes(each) || each.untilMs - each.fromMs <= ELECTED_WITHIN_MS)
   );
 }
 
-/** Ends when each stream has worked in the outage that is going on, or has stalled in it. */
+/** Ends when each stream works in the outage that is going on, or has stalled in it. */
 export async function untilWorkingInOutage(
   streams: readonly TestedStream[],
   limits: StallLimits,
   disturbances: Disturbances,
   signal: AbortSignal,
 ): Promise<void> {
+  const failingFromMs = new Map<TestedStream, number>();
   const isAwaited = (stream: TestedStream): boolean => {
     const outage = outagesOf(stream, disturbances).find(({ untilMs }) => untilMs === Infinity);
-    if (outage === undefined) return false;
     const untilMs = Date.now();
-    const duties = dutiesOf(stream, () => 0);
-    return (
-      untilMs - outage.fromMs < stallLimitOf(stream, limits) + STALL_SHOWS_WITHIN_MS &&
-      !hasWorked({ ...outage, untilMs }, duties)
-    );
+    if (outage === undefined) return false;
+    if (untilMs < outage.fromMs + AWAY_MIN_MS) return true;
+    if (hasWorked(stream, { ...outage, untilMs })) return false;
+    const fromMs = getOrInsert(failingFromMs, stream, () => untilMs);
+    return untilMs - fromMs < stallLimitOf(stream, limits) + STALL_SHOWS_WITHIN_MS;
   };
-  const withinMs = Math.max(limits.copies, limits.others) + STALL_SHOWS_WITHIN_MS;
+  const withinMs = AWAY_MIN_MS + Math.max(limits.copies, limits.others) + STALL_SHOWS_WITHIN_MS;
   await poll(
     { withinMs, everyMs: LOOK_EVERY_MS },
-    () => signal.aborted || !streams.some(isAwaited),
+    () => signal.aborted || streams.filter(isAwaited).length === 0,
   );
 }

@@ -14,6 +14,7 @@ import {
   type Duty,
   type RemovedMs,
 } from './duties.js';
+import { partsIn, requestStallOf } from './lapses.js';
 import { dutiesIn } from './outages.js';
 import type { Sighting } from './sightings.js';
 import type { TestedStream } from './stream.js';
@@ -47,19 +48,30 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   // A report comes after the delivery, so it is dated back.
   const consumers = duties.consumers(stuck.length === 0 ? null : rules.limitMs / 2);
   const others = stalled([...duties.workloads, ...consumers, ...duties.updates]);
-  const inOutages = rules.outages.flatMap((outage) => stallsIn(outage, duties, rules));
+  const inOutages = rules.outages.flatMap((outage) => stallsIn(outage, stream, duties, rules));
   return [...load, ...stuck, ...others, ...inOutages, ...lateFollowers(stream, rules)];
 }
 
 /** The load, its parts and the workloads stall together, so they share one reason. */
-function stallsIn(outage: Outage, duties: Duties, rules: PauseRules): Obstacle[] {
+function stallsIn(
+  outage: Outage,
+  stream: TestedStream,
+  duties: Duties,
+  rules: PauseRules,
+): Obstacle[] {
   const { servers } = outage;
   const away = `while ${listed(servers)} ${servers.length === 1 ? 'was' : 'were'} away`;
-  const found = dutiesIn(outage, duties, rules.limitMs / 2).flatMap((duty): Obstacle[] => {
-    const ms = maxOf([0, ...rowsMs(duty.attempts, outage, rules)]);
-    if (ms <= rules.limitMs) return [];
-    const parts = duty.parts.map((part) => `${part} in an outage`);
-    return [{ ...stallFor(ms, duty, away), parts }];
+  const { limitMs, lateMsAt } = rules;
+  const lateMs = lateMsAt(outage.untilMs) - lateMsAt(outage.fromMs);
+  const found = partsIn(dutiesIn(outage, duties, limitMs / 2), outage).flatMap((part) => {
+    const parts = part.parts.map((each) => `${each} in an outage`);
+    const ms = maxOf([0, ...rowsMs(part.attempts, outage, rules)]);
+    if (ms > limitMs) return stallFor(ms, { ...part, parts }, away);
+    // In a partition, the share of the load that goes through the minority has to fail.
+    const stall = outage.isPartition
+      ? null
+      : requestStallOf(part, outage, stream, limitMs + lateMs);
+    return stall === null ? [] : stallFor(stall.ms, { ...part, parts, text: stall.text }, away);
   });
   const isOwn = ({ consumer }: Obstacle): boolean => consumer === undefined;
   const own = found.filter(isOwn);

@@ -26,7 +26,7 @@ const PENDING_MAX = 256;
 /** One message in this many gets a subject of its own. */
 const UNIQUE_EVERY = 5;
 /** In each round, these messages share a subject that no later one has. */
-const SHORT_LIVED = { round: 20, places: [2, 7, 12] };
+export const SHORT_LIVED = { round: 20, places: [2, 7, 12] };
 /** A sample of the load is one second of it, but no more than this, unless it has more kinds. */
 const SAMPLE_MAX = 20;
 /** A series has this pause between its rounds, so that it also meets refusals that come and go. */

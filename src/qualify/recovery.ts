@@ -9,7 +9,8 @@ import { counted } from '../base/text.js';
 import { passes } from '../io/waits.js';
 import { POLL_MS } from '../testbed/monitor.js';
 import { limitOf } from './config.js';
-import { otherAnswer, type Entrance, type Entrances } from './entrances.js';
+import type { Entrance, Entrances } from './entrances.js';
+import { otherAnswer } from './other-answers.js';
 import type { Published } from './ledger.js';
 import { RECORD_BYTES_MAX } from './limits.js';
 import type { Way } from './publisher.js';
@@ -176,11 +177,13 @@ export class Recovery {
   answers({ clients }: Entrances): Promise<Obstacle | null> {
     const attempt = async (): Promise<Obstacle | null> => {
       for (const [server, other] of clients) {
-        const wrong = await otherAnswer(this.#stream.name, this.#options.admin, other).catch(
-          (error: unknown) => toErrorData(error).message,
+        const wrong = await otherAnswer(this.#stream, this.#options.admin, other).catch(
+          (error: unknown) => ({ text: toErrorData(error).message, isWrongMessage: false }),
         );
         if (wrong !== null) {
-          const text = `it gives no right answer through ${server} (${wrong})`;
+          const text = `it gives no right answer through ${server} (${wrong.text})`;
+          if (wrong.isWrongMessage)
+            return { symptom: 'changed', amount: 1, parts: ['answers'], isFinal: true, text };
           return await this.#watch.unavailable(text, { parts: ['answers'], amount: THOUSANDTHS });
         }
         clients.delete(server);

@@ -20,7 +20,7 @@ const SECONDS = 200;
 
 type Seconds = readonly [from: number, until: number];
 type Away = readonly [server: string, ...Seconds];
-type Work = 'load' | 'deliveries' | 'deletes' | 'lifecycle';
+type Work = 'load' | 'most of the load' | 'confirmations' | 'deliveries' | 'deletes' | 'lifecycle';
 
 function disturbedBy(away: readonly Away[], isPartition = false): Disturbances {
   const disturbances = Object.assign(new Disturbances(), { serverCount: 3 });
@@ -42,7 +42,9 @@ function streamOf(
       const [from, until] = failing[work] ?? [0, 0];
       return { atMs: second * SECOND, hasFailed: second >= from && second < until };
     });
-  const messages = attemptsAt('load').map(({ atMs, hasFailed }, id): Published => {
+  const most = attemptsAt('most of the load');
+  const messages = attemptsAt('load').map(({ atMs, hasFailed: isDown }, id): Published => {
+    const hasFailed = isDown || (most[id]!.hasFailed && id % 4 !== 0);
     return { id, subject: 'a', size: 100, sentMs: atMs, seq: hasFailed ? null : id + 1 };
   });
   const consumer = {
@@ -52,7 +54,7 @@ function streamOf(
       hasFailed ? [] : atMs + 1,
     ),
     deliveredSeqs: new Map(messages.map((each) => [each, each.seq])),
-    acknowledgements: [],
+    acknowledgements: attemptsAt('confirmations'),
     redeliveries: {},
   };
   return {
@@ -89,6 +91,11 @@ it.each<[Work, string[], string[]]>([
   ['load', ['for 59 s while n2 was away it took no message of its load'], ['load']],
   ['deliveries', ['for 1 min 0 s while n2 was away its consumer books delivered nothing new'], []],
   ['deletes', ['for 59 s while n2 was away deletes failed'], []],
+  [
+    'most of the load',
+    ['for 57 s while n2 was away it took no message of its load, again and again'],
+    [],
+  ],
   ['lifecycle', [], []],
 ])('%s must go on without a server, and in a partition only the load', (work, down, cutOff) => {
   const stream = streamOf({ [work]: [10, 70] });
@@ -145,6 +152,7 @@ it('an election that another fault causes starts the limit again', () => {
 
 it.each<[string, Away[], Seconds, boolean]>([
   ['after an election', [['n2', 10, 25]], [10, 19], true],
+  ['at first, and then no more', [['n2', 10, 40]], [20, 40], false],
   ['only after the return', [['n2', 10, 25]], [10, 25], false],
   ['with a server that is back at once', [['n2', 10, 11]], [0, 0], false],
   [
@@ -169,23 +177,40 @@ it.each<[string, Away[], Seconds, boolean]>([
   expect(hasWorkedInOutages(streamOf({ load }), disturbedBy(away))).toBe(isTested);
 });
 
-it.each([
-  [25, 26, true],
-  [25, 27, false],
-  [Infinity, 69, true],
-  [Infinity, 70, false],
-])('the load fails until %d s, so at %d s the server stays away: %s', async (until, now, stays) => {
-  vi.setSystemTime(now * SECOND);
-  const over = new AbortController();
-  onTestFinished(() => {
-    over.abort();
-    vi.useRealTimers();
-  });
-  const waiting = untilWorkingInOutage(
-    [streamOf({ load: [10, until] })],
-    { copies: LIMIT_MS, others: LIMIT_MS },
-    disturbedBy([['n2', 10, Infinity]]),
-    over.signal,
-  );
-  expect(await Promise.race([waiting.then(() => false), setImmediate(true)])).toBe(stays);
+it('a partition shows nothing of its consumers', () => {
+  expect(hasWorkedInOutages(streamOf(), disturbedBy([['n2', 10, 40]], true))).toBe(false);
+});
+
+it.each<[Work, Seconds, number, boolean]>([
+  ['load', [0, 0], 29, true],
+  ['load', [10, 18], 30, false],
+  ['load', [10, 35], 35, true],
+  ['load', [10, 35], 50, false],
+  ['load', [20, Infinity], 30, true],
+  ['most of the load', [10, Infinity], 40, true],
+  ['confirmations', [10, Infinity], 30, true],
+  ['lifecycle', [10, Infinity], 30, false],
+])(
+  'if %s fails in %j, the server of 10 s stays away at %d s: %s',
+  async (work, span, now, stays) => {
+    vi.setSystemTime(now * SECOND);
+    const over = new AbortController();
+    onTestFinished(() => {
+      over.abort();
+      vi.useRealTimers();
+    });
+    const waiting = untilWorkingInOutage(
+      [streamOf({ [work]: span })],
+      { copies: LIMIT_MS, others: LIMIT_MS },
+      disturbedBy([['n2', 10, Infinity]]),
+      over.signal,
+    );
+    expect(await Promise.race([waiting.then(() => false), setImmediate(true)])).toBe(stays);
+  },
+);
+
+it('a subject that fails three times and then falls idle is no stall', () => {
+  const stream = streamOf({ load: [14, 17] });
+  for (const each of stream.ledger.messages.slice(14, 17)) Object.assign(each, { subject: 'few' });
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toEqual([]);
 });

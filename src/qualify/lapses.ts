@@ -1,0 +1,110 @@
+/** The work of a stream that is still failing at the end of a span which a fault has begun. */
+import { getOrInsert, maxOf, minOf } from '../base/collections.js';
+import { refusingLimits } from './config.js';
+import type { Span } from './disturbances.js';
+import { DELIVERED_WITHIN_MS, type Due, type Duty, type RemovedMs } from './duties.js';
+import type { TestedStream } from './stream.js';
+
+/** The clients of a server that has left are still connecting. */
+export const AFTERMATH_MS = 2_000;
+/** A request has an answer of its own, so fewer failures than those of a consumer make a stall. */
+const REQUESTS_MIN = 3;
+/** Failures between successes belong together if they are no further apart, and this many make a stall. */
+export const LAPSES = { apartMs: 10_000, countMin: 10 };
+const CONFLICT = 'wrong last sequence';
+
+/** A duty, or its requests of one kind, with the attempts of one span. */
+export interface Part extends Duty {
+  readonly kind?: string;
+}
+
+export function isRequest({ symptom, consumer }: Part): boolean {
+  return symptom === 'unavailable' && consumer === undefined;
+}
+
+/** The failures after its last success. The list is empty if those may only be under way. */
+export function openRowOf({ attempts }: Part, { untilMs }: Span): Due[] {
+  const succeededMs = maxOf(attempts.flatMap(({ atMs, hasFailed }) => (hasFailed ? [] : atMs)));
+  const row = attempts.filter(({ atMs }) => atMs > succeededMs);
+  const isRecent = row.length < attempts.length && untilMs - startOf(row) < DELIVERED_WITHIN_MS;
+  return isRecent ? [] : row;
+}
+
+export function startOf(row: readonly Due[]): number {
+  return minOf(row.map(({ atMs }) => atMs));
+}
+
+/** A success must not hide a request that has failed, or a message that has not been delivered. */
+export function lapsesOf(part: Part, { fromMs, untilMs }: Span, stream: TestedStream): Due[] {
+  const { symptom, attempts, competes = false } = part;
+  // The fault explains the first ones, and the last ones may be under way.
+  const failed = attempts.filter(
+    ({ atMs, hasFailed }) =>
+      hasFailed && atMs >= fromMs + AFTERMATH_MS && atMs <= untilMs - DELIVERED_WITHIN_MS,
+  );
+  if (symptom === 'unavailable')
+    return failed.filter(({ failure = '' }) => !(competes && failure.includes(CONFLICT)));
+  if (symptom !== 'undelivered') return [];
+  const removedMs = removalsIn(stream);
+  return failed.filter(
+    ({ staysDue, seq, atMs }) => staysDue === false && removedMs(seq!) > atMs + DELIVERED_WITHIN_MS,
+  );
+}
+
+/** Before a reading, only the removals by its own clients are known for each message. */
+export function removalsIn(stream: TestedStream): RemovedMs {
+  if (!stream.mayLackMessages) return () => Infinity;
+  if (stream.origin !== null || stream.mayHaveReachedLimits) return () => 0;
+  const messages = new Map(stream.ledger.messages.map((each) => [each.seq, each]));
+  return (seq) => (messages.has(seq) ? stream.releasedMs(seq, messages.get(seq)!) : 0);
+}
+
+/** The lapses of a request that still go on. A stream that is full at times has a right to them. */
+export function recurringIn(part: Part, span: Span, stream: TestedStream): Due[] {
+  const mayRefuse = stream.revisions.configs.some((config) => refusingLimits(config).size > 0);
+  if (!isRequest(part) || mayRefuse) return [];
+  const lapses = lapsesOf(part, span, stream).sort((one, other) => one.atMs - other.atMs);
+  const last = lapses.findLastIndex(
+    ({ atMs }, at) => (lapses[at + 1]?.atMs ?? span.untilMs) - atMs > LAPSES.apartMs,
+  );
+  return lapses.slice(last + 1);
+}
+
+/** A request that has kept failing to the end of the span, for longer than the limit; null: it has not. */
+export function requestStallOf(
+  part: Part,
+  span: Span,
+  stream: TestedStream,
+  limitMs: number,
+): { readonly ms: number; readonly text: string } | null {
+  const candidates = [
+    { row: openRowOf(part, span), countMin: REQUESTS_MIN, how: '' },
+    { row: recurringIn(part, span, stream), countMin: LAPSES.countMin, how: ', again and again' },
+  ];
+  const stall = candidates.find(
+    ({ row, countMin }) => row.length >= countMin && span.untilMs - startOf(row) > limitMs,
+  );
+  if (stall === undefined || !isRequest(part)) return null;
+  return { ms: span.untilMs - startOf(stall.row), text: `${part.text}${stall.how}` };
+}
+
+export function partsIn(duties: readonly Duty[], { fromMs, untilMs }: Span): Part[] {
+  return duties.flatMap(byKind).map((part) => {
+    const attempts = part.attempts.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
+    return { ...part, attempts };
+  });
+}
+
+/** One kind of request must not stand for another. */
+function byKind(duty: Duty): Part[] {
+  const kinds = new Map<string, Due[]>();
+  for (const attempt of duty.attempts)
+    if (attempt.kind !== undefined) getOrInsert(kinds, attempt.kind, () => []).push(attempt);
+  if (kinds.size === 0) return [duty];
+  return Array.from(kinds, ([kind, attempts]) => ({
+    ...duty,
+    kind,
+    attempts,
+    text: `${duty.text} to ${kind}`,
+  }));
+}

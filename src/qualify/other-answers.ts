@@ -1,0 +1,59 @@
+/** Compares the answers through another server with those of the run's own connection, which the readings check. */
+import { isDeepStrictEqual } from 'node:util';
+import { numberOf, objectOf } from '../base/json.js';
+import { grouped } from '../base/text.js';
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { foundInStore } from './ledger.js';
+import type { TestedStream } from './stream.js';
+
+const GETS_MAX = 20;
+
+type Admin = Pick<JetStreamAdmin, 'streamInfo' | 'messageAt'>;
+
+export interface OtherAnswer {
+  readonly text: string;
+  /** Whether it gave a message that is not stored there, which no later answer makes up for. */
+  readonly isWrongMessage: boolean;
+}
+
+/** Null: no answer differs. Errors: timeout, originRefused. */
+export async function otherAnswer(
+  { name, identify }: Pick<TestedStream, 'name' | 'identify'>,
+  own: Admin,
+  other: Admin,
+): Promise<OtherAnswer | null> {
+  const stateBy = async (admin: Admin): Promise<Record<'first' | 'last' | 'messages', number>> => {
+    const { first_seq, last_seq, messages } = objectOf((await admin.streamInfo(name))['state']);
+    return { first: numberOf(first_seq), last: numberOf(last_seq), messages: numberOf(messages) };
+  };
+  const differs = (text: string): OtherAnswer => ({ text, isWrongMessage: false });
+  const [before, state, after] = [await stateBy(own), await stateBy(other), await stateBy(own)];
+  if (state.last < before.last || state.last > after.last)
+    return differs(`its info ends at ${grouped(state.last)}, not at ${grouped(after.last)}`);
+  if (isDeepStrictEqual(before, after) && state.messages !== after.messages)
+    return differs(`its info counts ${grouped(state.messages)} of ${grouped(after.messages)}`);
+  for (const seq of sampleOf(after.first, after.last)) {
+    const given = await other.messageAt(name, seq);
+    // Asked second, so that a removal between the two gets is no difference.
+    const stored = await own.messageAt(name, seq);
+    if (given === null && stored !== null)
+      return differs(`a get of ${grouped(seq)} finds no message`);
+    if (given === null) continue;
+    const isRight =
+      stored === null
+        ? given.seq === seq && identify(foundInStore(given)) !== null
+        : isDeepStrictEqual(given, stored);
+    if (!isRight)
+      return { text: `a get of ${grouped(seq)} finds another message`, isWrongMessage: true };
+  }
+  return null;
+}
+
+/** An empty stream begins after its last sequence, which is asked for all the same. */
+function sampleOf(first: number, last: number): number[] {
+  const from = Math.min(first, last);
+  const all = Array.from({ length: GETS_MAX }, (_, at) =>
+    Math.round(from + (at * (last - from)) / (GETS_MAX - 1)),
+  );
+  return [...new Set(all)].filter((seq) => seq > 0);
+}

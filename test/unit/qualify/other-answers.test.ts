@@ -1,0 +1,41 @@
+/** The run's own connection holds sequences 41 to 100. */
+import { expect, it } from 'vitest';
+import { otherAnswer } from '../../../src/qualify/other-answers.js';
+
+const STATE = { first_seq: 41, last_seq: 100, messages: 60 };
+
+type Get = (seq: number) => object | null;
+
+function storedAt(seq: number, text = 'published'): object {
+  const [subject, payload] = [Buffer.from('a'), Buffer.from(text)];
+  return { seq, timestamp: 1n, subject, payload, headers: Buffer.alloc(0) };
+}
+
+function adminOf(get: Get, changes: object = {}): never {
+  return {
+    streamInfo: () => Promise.resolve({ state: { ...STATE, ...changes } }),
+    messageAt: (_: string, seq: number) => Promise.resolve(get(seq)),
+  } as never;
+}
+
+const stream = {
+  name: 'S',
+  identify: ({ payload }: { payload: Buffer }) => (String(payload) === 'published' ? {} : null),
+} as never;
+const none: Get = () => null;
+const inTheMiddle: Get = (seq) => storedAt(seq, seq > 60 && seq < 70 ? 'cut' : undefined);
+
+it.each<[string, Get, Get, object, boolean | null]>([
+  ['the same', storedAt, storedAt, {}, null],
+  ['a message that is removed meanwhile', none, storedAt, {}, null],
+  ['no message', storedAt, none, {}, false],
+  ['a last sequence that is too low', storedAt, storedAt, { last_seq: 99 }, false],
+  ['one that is too high', storedAt, storedAt, { last_seq: 101 }, false],
+  ['another count', storedAt, storedAt, { messages: 0 }, false],
+  ['the neighbour', storedAt, (seq) => storedAt(seq - 1), {}, true],
+  ['other payloads in the middle', storedAt, inTheMiddle, {}, true],
+  ['a foreign message for a removed one', none, (seq) => storedAt(seq, 'foreign'), {}, true],
+])('another server gives %s', async (_, own, other, changes, isWrongMessage) => {
+  const answer = await otherAnswer(stream, adminOf(own), adminOf(other, changes));
+  expect(answer && answer.isWrongMessage).toBe(isWrongMessage);
+});
