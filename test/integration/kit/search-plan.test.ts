@@ -78,8 +78,8 @@ const pointsOf = (baseline: Baseline, ...faults: ServiceFault[]): FaultPoint[] =
 /** Each of these kills is repeated with `dueAtStart`. */
 const alsoDue = <T>(kills: T[]): T[] => [...kills, ...kills];
 
-/** Before a publish, the first one also comes with all later messages held back. */
-const alsoOvertaken = <T>(kills: T[]): T[] => [...alsoDue(kills), kills[0]!];
+/** Before a publish, the first of each handler also comes with all later messages held back. */
+const alsoOvertaken = <T>(kills: T[], firsts = kills): T[] => [...alsoDue(kills), ...firsts];
 
 /** Ten messages of two kinds, which arrive 2 ms apart. */
 function work(
@@ -123,7 +123,7 @@ it('random kills fall into both halves of the handler of each kind, for drawn se
 
 it('the first of the messages that queue gets kills too, since all handlers may have begun with it', () => {
   const points = pointsOf(baselineOf(work([150, 150], 'serial', () => 0)), 'randomKill');
-  expect(points.filter(({ at, nth }) => at === undefined && nth === 1)).toHaveLength(2 * 5);
+  expect(points.filter(({ at, nth }) => at === undefined && nth === 1)).toHaveLength(2 * 5 + 1);
 });
 
 it.each([
@@ -644,7 +644,7 @@ it('so does a second publish that only some messages need', () => {
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
   expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(
-    alsoOvertaken(['1', '1', '30']),
+    alsoOvertaken(['1', '1', '30'], ['1']),
   );
 });
 
@@ -885,6 +885,11 @@ it('newer messages also overtake one of each kind whose handler has only begun',
   ]);
 });
 
+it('a handler gets a kill at its start also if all later messages wait anyway', () => {
+  const baseline = { ...baselineOf(work([200, 200], 'serial', () => 0)), sentByTest: 4 };
+  expect(pointsOf(baseline, 'randomKill').map(({ delay }) => delay)).toContain('1ms');
+});
+
 it('a partition that meets two kinds in hand stands for neither', () => {
   const baseline = baselineOf(work([20, 20], 'serial', (at) => Number(at === 2)));
   expect(sourcesLeftOut(baseline)).toEqual([
@@ -1003,10 +1008,9 @@ it('a publish is followed by the last message of the kind that is at work', () =
   const publishes = messages.map(({ beganMs }) => ({ ...PUBLISH, label: '', atMs: beganMs + 9 }));
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const baseline = { ...baselineOf(messages, { steps }), sentSingly: 10 };
-  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual([
-    ...alsoDue([5, 10]),
-    3,
-  ]);
+  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual(
+    alsoOvertaken([5, 10], [3, 8]),
+  );
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {

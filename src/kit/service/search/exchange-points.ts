@@ -45,8 +45,8 @@ interface Use {
   readonly dependency: string;
   /** For each path of each kind of message that needs it, in the order of the exchanges. */
   readonly handlers: readonly (readonly Goal[])[];
-  /** The same for the first message of a path, if it needs another number of exchanges than a typical one. */
-  readonly firsts: readonly (readonly Goal[])[];
+  /** The same for the first and the last message of a path, if they need other exchanges than a typical one. */
+  readonly edges: readonly (readonly Goal[])[];
   /** The names of those paths. */
   readonly needing: readonly string[];
   readonly background: readonly Goal[];
@@ -82,12 +82,12 @@ function canLose(part: ExchangePart, goal: Goal): boolean {
   return part === 'response' ? goal.isUnanswered !== true : isKnownByRequest(goal);
 }
 
-/** The first message may create what the others find, as an account. Or it only connects, which need not recur. */
+/** The first message may create what the others find, and the last may complete it. Or they only connect, which need not recur. */
 export function atExchanges(part: ExchangePart): PointFinder {
   return ({ baseline }) =>
     unlessUnused(baseline, (use) => {
-      const firsts = use.firsts.map((own) => own.map((goal) => ({ ...goal, mayNotRecur: true })));
-      return [...groupsOf(use), ...firsts]
+      const edges = use.edges.map((own) => own.map((goal) => ({ ...goal, mayNotRecur: true })));
+      return [...groupsOf(use), ...edges]
         .flatMap((goals) => ends(goals, EXCHANGES_MAX))
         .filter((goal) => canLose(part, goal));
     });
@@ -176,8 +176,8 @@ function aroundResponses(goals: readonly Goal[], { keepsConnections }: Use): Goa
 /** The exchanges that get no point, in words. */
 export function exchangesLeftOut(baseline: Baseline): string[] {
   return usesIn(baseline).flatMap((use) => {
-    const { service, dependency, handlers, firsts, background, keepsConnections } = use;
-    const count = [...handlers, ...firsts, background].flatMap((goals) =>
+    const { service, dependency, handlers, edges, background, keepsConnections } = use;
+    const count = [...handlers, ...edges, background].flatMap((goals) =>
       goals.slice(EXCHANGES_MAX),
     ).length;
     const between = `${service.name} with ${dependency}`;
@@ -278,7 +278,9 @@ function usesIn(baseline: Baseline): Use[] {
         service,
         dependency,
         handlers,
-        firsts: paths.flatMap(firstOf).map((each) => handlerGoals(each, polls, where)),
+        edges: paths
+          .flatMap((each) => edgesOf(each, polls))
+          .map((each) => handlerGoals(each, polls, where)),
         needing: paths.filter(needsAny).map(({ of }) => of),
         background,
         ...loaded,
@@ -478,11 +480,17 @@ function longestOf(handler: Handler): Handler[] {
     : [];
 }
 
-function firstOf(handler: Handler): Handler[] {
-  const first = handler.all[0]!;
-  return first.own.length !== handler.typical.own.length
-    ? [{ ...handler, typical: first, usual: [first] }]
-    : [];
+/** The same for its first and its last message, if they need other exchanges than a typical one. Polls make the last look so by chance. */
+function edgesOf(handler: Handler, polls: boolean): Handler[] {
+  const { all, usual, typical } = handler;
+  const has = ({ own }: Handled, { bytes }: Exchange): boolean =>
+    own.some((each) => fits(each, { bytes, after: null }));
+  const steady = typical.own.filter((exchange) => usual.every((each) => has(each, exchange)));
+  const isTypical = (each: Handled): boolean =>
+    each.own.length === typical.own.length && steady.every((exchange) => has(each, exchange));
+  return [...new Set([all[0]!, ...(polls ? [] : all.slice(-1))])]
+    .filter((each) => !isTypical(each))
+    .map((each) => ({ ...handler, typical: each, usual: [each] }));
 }
 
 /** If each message has the same number of exchanges in a fixed order, and nothing comes in between, their places are certain. */

@@ -1,10 +1,10 @@
 /** A redelivery can undo the message that followed it, as "created" does after "deleted". */
 import type { Baseline } from './baseline.js';
 import type { ServiceFault } from './fault-point.js';
-import type { Goal, Point } from './goal.js';
+import type { Goal } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { numbersOf } from './sends.js';
-import { groupBy } from './sites.js';
+import { causeRule, groupBy } from './sites.js';
 
 /** A service that skips what it has done shows that only if the fault comes before the effect, as these can. */
 const BEFORE_THE_EFFECT: readonly ServiceFault[] = [
@@ -12,6 +12,7 @@ const BEFORE_THE_EFFECT: readonly ServiceFault[] = [
   'killBeforePublish',
   'loseDependencyRequest',
 ];
+const START = '1ms';
 
 /**
  * The messages that a killed service had fetched come again in their order, and only those that were
@@ -26,25 +27,38 @@ export function overtakenGoals(
   if (fault !== 'killBeforeAck' && !isEarly) return [];
   const { services, streams, sends, sentByTest } = baseline;
   const numberOf = numbersOf(services, sends);
-  const found = goals.flatMap((goal): Goal | [] => {
-    const point = { fault, ...goal.points[0] };
+  const found = goals.flatMap((goal) => {
+    const [where] = goal.points;
+    const point = { fault, ...where };
     const service = services.find(({ name }) => name === point.service)!;
     const struck = point.at === 'ready' ? undefined : inputAt(point, service, streams);
     if (struck === undefined || goal.path !== undefined || point.dueAtStart === true) return [];
     // Only a stream brings a message back after later ones.
     if (isEarly && struck.stream === undefined) return [];
     const hold = (numberOf(struck) ?? Infinity) + 1;
-    if (hold >= (withHold(point, baseline).hold ?? sentByTest)) return [];
-    const held: Point = {
-      ...goal.points[0],
-      ...(fault === 'randomKill' && { delay: '1ms' }),
-      hold,
+    const changes = {
+      ...(hold < (withHold(point, baseline).hold ?? sentByTest) && { hold }),
+      ...(fault === 'randomKill' && (point.delay ?? START) !== START && { delay: START }),
     };
-    return { ...goal, points: [held], hasOtherHold: true };
+    // A handler may begin at its delivery or after the one before it, and several may publish on one subject.
+    const { service: name, stream, consumer, subject, dependency, at } = point;
+    const kind = [
+      name,
+      stream,
+      consumer,
+      subject,
+      dependency,
+      at,
+      causeRule(service.steps, streams)(struck),
+    ];
+    return { goal, changes, kind: JSON.stringify(kind) };
   });
-  const kindOf = ({ points }: Goal): string => {
-    const { service, stream, consumer, subject, dependency } = points[0]!;
-    return JSON.stringify([service, stream, consumer, subject, dependency]);
-  };
-  return isEarly ? Array.from(groupBy(found, kindOf).values(), ([first]) => first!) : found;
+  const firsts = Array.from(groupBy(found, ({ kind }) => kind).values(), ([first]) => first!);
+  return (isEarly ? firsts : found)
+    .filter(({ changes }) => Object.keys(changes).length > 0)
+    .map(({ goal, changes }) => ({
+      ...goal,
+      points: [{ ...goal.points[0], ...changes }],
+      hasOtherHold: true,
+    }));
 }

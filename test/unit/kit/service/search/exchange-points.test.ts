@@ -117,6 +117,15 @@ it.each([
   }
 });
 
+it.each([1, 8])('message %i gets a point if only the size of its request differs', (nth) => {
+  const sent = MESSAGES.map(
+    ({ beganMs }, at) => [beganMs + 1, at + 1 === nth ? 400 : 50, 1] as const,
+  );
+  const setting = { baseline: baselineOf(onConnection(sent)), options: {}, prng: createPrng(1) };
+  const goals = atExchanges('response')(setting) as Goal[];
+  expect(goals.map(({ points: [point] }) => point!.nth)).toEqual([2, nth]);
+});
+
 it('a poll outside the handlers gets an orderly close too', () => {
   const prng = createPrng(1);
   const setting = { baseline: baselineOf(trialOf([50], 450, prng)), options: {}, prng };
