@@ -37,5 +37,5 @@ it.each<[string, Get, Get, object, boolean | null]>([
   ['a foreign message for a removed one', none, (seq) => storedAt(seq, 'foreign'), {}, true],
 ])('another server gives %s', async (_, own, other, changes, isWrongMessage) => {
   const answer = await otherAnswer(stream, adminOf(own), adminOf(other, changes));
-  expect(answer && answer.isWrongMessage).toBe(isWrongMessage);
+  expect(answer?.isWrongMessage ?? null).toBe(isWrongMessage);
 });

@@ -538,7 +538,6 @@ onServers('the readings of a stream', () => {
 
   it('find a stream that takes no load while a follower is down', async () => {
     let servers: readonly NatsServer[] = [];
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its object
     const { publish } = Publisher.prototype;
     vi.spyOn(Publisher.prototype, 'publish').mockImplementation(async function (
       this: Publisher,
