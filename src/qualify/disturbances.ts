@@ -41,6 +41,8 @@ export interface Exit extends Span {
 export interface Absence {
   readonly servers: readonly string[];
   readonly isPartition: boolean;
+  /** The streams that one of them led when it left. */
+  readonly led: readonly string[];
 }
 
 /** A time in which the same minority of the servers is away, and no other fault is in effect. */
@@ -219,7 +221,8 @@ export class Disturbances {
       const isMinority = servers.length > 0 && 2 * servers.length < this.serverCount;
       if (absences.length < active.length || !isMinority) return [];
       const isPartition = absences.some((each) => each.isPartition);
-      return [{ fromMs, untilMs: timesMs[at + 1]!, servers, isPartition }];
+      const led = absences.flatMap((each) => each.led);
+      return [{ fromMs, untilMs: timesMs[at + 1]!, servers, isPartition, led }];
     });
   }
 

@@ -420,12 +420,17 @@ function scopeOf({ action: { kind }, streams }: StreamFaultPlan): readonly strin
 }
 
 /** A server that can still send, or that only some others reach, may disturb every election. */
-function absenceOf({ fault: { action }, outcome, cutOff }: Progress): Absence | undefined {
+function absenceOf({ fault: { action }, outcome, cutOff, roles }: Progress): Absence | undefined {
   if (!lasts(outcome) || action.kind === 'killAll') return undefined;
-  if (action.kind !== 'partition') return { servers: cutOff, isPartition: false };
+  const led = cutOff.flatMap((server) =>
+    Object.entries(roles.get(server) ?? {}).flatMap(([name, role]) =>
+      role === 'leader' ? name : [],
+    ),
+  );
+  if (action.kind !== 'partition') return { servers: cutOff, isPartition: false, led };
   const { links } = action;
   const isClean = links.kind !== 'shape' && (!('way' in links) || links.way === 'both');
-  return isClean ? { servers: cutOff, isPartition: true } : undefined;
+  return isClean ? { servers: cutOff, isPartition: true, led } : undefined;
 }
 
 function lasts({ kind }: FaultOutcome): boolean {

@@ -1,8 +1,8 @@
 /** The work of a stream that is still failing at the end of a span which a fault has begun. */
 import { getOrInsert, maxOf, minOf } from '../base/collections.js';
-import { refusingLimits } from './config.js';
 import type { Span } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, type Due, type Duty, type RemovedMs } from './duties.js';
+import { Room } from './room.js';
 import type { TestedStream } from './stream.js';
 
 /** The clients of a server that has left are still connecting. */
@@ -59,15 +59,21 @@ export function removalsIn(stream: TestedStream): RemovedMs {
   return (seq) => (messages.has(seq) ? stream.releasedMs(seq, messages.get(seq)!) : 0);
 }
 
-/** The lapses of a request that still go on. A stream that is full at times has a right to them. */
+/** The lapses of a request or an acknowledgement that still go on. */
 export function recurringIn(part: Part, span: Span, stream: TestedStream): Due[] {
-  const mayRefuse = stream.revisions.configs.some((config) => refusingLimits(config).size > 0);
-  if (!isRequest(part) || mayRefuse) return [];
+  if (part.symptom !== 'unavailable') return [];
   const lapses = lapsesOf(part, span, stream).sort((one, other) => one.atMs - other.atMs);
+  if (lapses.length === 0 || (isRequest(part) && mayHaveRefused(stream, span))) return [];
   const last = lapses.findLastIndex(
     ({ atMs }, at) => (lapses[at + 1]?.atMs ?? span.untilMs) - atMs > LAPSES.apartMs,
   );
   return lapses.slice(last + 1);
+}
+
+/** A stream that is full at times has a right to lapses. */
+function mayHaveRefused(stream: TestedStream, { untilMs }: Span): boolean {
+  const { fullFromMs, fitsWorkloads } = new Room(stream);
+  return fullFromMs <= untilMs || !fitsWorkloads(untilMs);
 }
 
 /** A request that has kept failing to the end of the span, for longer than the limit; null: it has not. */
@@ -78,13 +84,13 @@ export function requestStallOf(
   limitMs: number,
 ): { readonly ms: number; readonly text: string } | null {
   const candidates = [
-    { row: openRowOf(part, span), countMin: REQUESTS_MIN, how: '' },
+    { row: isRequest(part) ? openRowOf(part, span) : [], countMin: REQUESTS_MIN, how: '' },
     { row: recurringIn(part, span, stream), countMin: LAPSES.countMin, how: ', again and again' },
   ];
   const stall = candidates.find(
     ({ row, countMin }) => row.length >= countMin && span.untilMs - startOf(row) > limitMs,
   );
-  if (stall === undefined || !isRequest(part)) return null;
+  if (stall === undefined) return null;
   return { ms: span.untilMs - startOf(stall.row), text: `${part.text}${stall.how}` };
 }
 

@@ -1,4 +1,5 @@
 /** Judges the work of a stream between two upgrades, while its servers have different versions. */
+import { defined } from '../base/collections.js';
 import { duration } from '../base/text.js';
 import type { Span } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Due } from './duties.js';
@@ -50,12 +51,12 @@ export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): vo
   if (dutiesOf(stream, () => Infinity).lacksAnyBefore(span.untilMs - DELIVERED_WITHIN_MS))
     stream.untested.push(MIXED_WORK);
   for (const part of workIn(stream, span)) {
-    const { symptom, parts, attempts, kind, isSteady = false } = part;
+    const { symptom, parts, consumer, attempts, kind, isSteady = false } = part;
     const stall = requestStallOf(part, span, stream, limitMs);
     if (stall !== null) {
       const found = { symptom, parts, amount: Math.ceil(stall.ms / 1_000), isFinal: true };
       const text = `for ${duration(stall.ms)} between two upgrades ${stall.text}`;
-      stream.mixedStalls.push({ ...found, text });
+      stream.mixedStalls.push({ ...found, ...defined({ consumer }), text });
     } else if (
       openRowOf(part, span).length > 0 ||
       lapsesOf(part, span, stream).length > 0 ||

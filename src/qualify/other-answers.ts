@@ -3,8 +3,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { numberOf, objectOf } from '../base/json.js';
 import { grouped } from '../base/text.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { foundInStore } from './ledger.js';
-import type { TestedStream } from './stream.js';
 
 const GETS_MAX = 20;
 
@@ -18,7 +16,7 @@ export interface OtherAnswer {
 
 /** Null: no answer differs. Errors: timeout, originRefused. */
 export async function otherAnswer(
-  { name, identify }: Pick<TestedStream, 'name' | 'identify'>,
+  name: string,
   own: Admin,
   other: Admin,
 ): Promise<OtherAnswer | null> {
@@ -33,18 +31,17 @@ export async function otherAnswer(
   if (isDeepStrictEqual(before, after) && state.messages !== after.messages)
     return differs(`its info counts ${grouped(state.messages)} of ${grouped(after.messages)}`);
   for (const seq of sampleOf(after.first, after.last)) {
-    const given = await other.messageAt(name, seq);
-    // Asked second, so that a removal between the two gets is no difference.
     const stored = await own.messageAt(name, seq);
-    if (given === null && stored !== null)
-      return differs(`a get of ${grouped(seq)} finds no message`);
-    if (given === null) continue;
-    const isRight =
-      stored === null
-        ? given.seq === seq && identify(foundInStore(given)) !== null
-        : isDeepStrictEqual(given, stored);
-    if (!isRight)
-      return { text: `a get of ${grouped(seq)} finds another message`, isWrongMessage: true };
+    const given = await other.messageAt(name, seq);
+    if (isDeepStrictEqual(given, stored)) continue;
+    const get = `a get of ${grouped(seq)} finds`;
+    if (given !== null)
+      return {
+        text: `${get} ${stored === null ? 'a removed' : 'another'} message`,
+        isWrongMessage: true,
+      };
+    // It may have been removed between the two gets.
+    if ((await own.messageAt(name, seq)) !== null) return differs(`${get} no message`);
   }
   return null;
 }

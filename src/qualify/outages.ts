@@ -3,10 +3,11 @@ import { getOrInsert } from '../base/collections.js';
 import { poll } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
 import type { Disturbances, Outage } from './disturbances.js';
-import { dutiesOf, type Duties, type Duty } from './duties.js';
+import { DELIVERED_WITHIN_MS, dutiesOf, type Duties, type Duty } from './duties.js';
 import { openRowOf, partsIn, recurringIn, removalsIn, type Part } from './lapses.js';
 import { stallLimitOf, type StallLimits } from './stall-limits.js';
 import type { TestedStream } from './stream.js';
+import { OUTAGES } from './untested.js';
 
 /** A server that is leaving can still have done earlier work. */
 const GONE_AFTER_MS = 1_000;
@@ -50,10 +51,6 @@ export function dutiesIn({ isPartition }: Outage, duties: Duties, leadMs: number
   return [...duties.load, ...duties.copying, ...workloads, ...duties.consumers(leadMs)];
 }
 
-function workIn(stream: TestedStream, outage: Outage): Part[] {
-  return partsIn(dutiesIn(outage, dutiesOf(stream, removalsIn(stream)), null), outage);
-}
-
 /** Whether each kind of steady work has succeeded, and nothing is still failing at the end. */
 function hasWorked(stream: TestedStream, outage: Outage): boolean {
   const goneMs = outage.fromMs + GONE_AFTER_MS;
@@ -69,20 +66,31 @@ function hasWorked(stream: TestedStream, outage: Outage): boolean {
     recurringIn(part, span, stream).some(({ atMs }) => atMs > span.fromMs + ELECTED_WITHIN_MS);
   const works = (part: Part): boolean =>
     hasBegun(part) && openRowOf(part, span).length === 0 && !hasLapses(part);
-  return span.untilMs > goneMs && workIn(stream, span).every(works);
+  const duties = dutiesOf(stream, removalsIn(stream));
+  return (
+    span.untilMs > goneMs &&
+    !duties.lacksAnyBefore(span.untilMs - DELIVERED_WITHIN_MS) &&
+    partsIn(dutiesIn(outage, duties, null), span).every(works)
+  );
 }
 
-/** Whether it has worked without a server that has a copy of it, and in each outage that outlasted an election. */
-export function hasWorkedInOutages(stream: TestedStream, disturbances: Disturbances): boolean {
+/** The topics that its outages leave open. A partition shows too little, because a share of the load has to fail. */
+export function untestedInOutages(stream: TestedStream, disturbances: Disturbances): string[] {
   const own = outagesOf(stream, disturbances).filter(({ servers }) =>
     servers.some((server) => stream.watch.sightings.has(server)),
   );
-  const hasClients = stream.consumers.length + stream.steps.size > 0;
   const worked = own.filter((outage) => hasWorked(stream, outage));
-  return (
-    worked.some(({ isPartition }) => !(isPartition && hasClients)) &&
-    own.every((each) => worked.includes(each) || each.untilMs - each.fromMs <= ELECTED_WITHIN_MS)
+  const proofs = worked.filter(({ isPartition }) => !isPartition);
+  const hasFailed = own.some(
+    (each) => !worked.includes(each) && each.untilMs - each.fromMs > ELECTED_WITHIN_MS,
   );
+  const hasReplicas = stream.revisions.configs.some((config) => replicasOf(config) > 2);
+  const hasLostLeader = proofs.some(({ led }) => led.includes(stream.name));
+  return [
+    hasFailed && OUTAGES.failing,
+    hasReplicas && proofs.length === 0 && OUTAGES.none,
+    hasReplicas && !hasLostLeader && OUTAGES.leader,
+  ].filter((topic) => topic !== false);
 }
 
 /** Ends when each stream works in the outage that is going on, or has stalled in it. */

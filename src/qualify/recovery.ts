@@ -177,11 +177,11 @@ export class Recovery {
   answers({ clients }: Entrances): Promise<Obstacle | null> {
     const attempt = async (): Promise<Obstacle | null> => {
       for (const [server, other] of clients) {
-        const wrong = await otherAnswer(this.#stream, this.#options.admin, other).catch(
+        const wrong = await otherAnswer(this.#stream.name, this.#options.admin, other).catch(
           (error: unknown) => ({ text: toErrorData(error).message, isWrongMessage: false }),
         );
         if (wrong !== null) {
-          const text = `it gives no right answer through ${server} (${wrong.text})`;
+          const text = `it answers differently through ${server} (${wrong.text})`;
           if (wrong.isWrongMessage)
             return { symptom: 'changed', amount: 1, parts: ['answers'], isFinal: true, text };
           return await this.#watch.unavailable(text, { parts: ['answers'], amount: THOUSANDTHS });

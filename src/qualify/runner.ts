@@ -23,11 +23,11 @@ import { Entrances } from './entrances.js';
 import { fillBlocks } from './fill.js';
 import { Inventory } from './inventory.js';
 import { judgeStreams } from './judge.js';
-import { hasWorkedInOutages } from './outages.js';
+import { untestedInOutages } from './outages.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
-import { BACKLOG, OUTAGES, SKIPPABLE, TAIL_ORDER } from './untested.js';
+import { BACKLOG, SKIPPABLE, TAIL_ORDER } from './untested.js';
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
@@ -330,7 +330,7 @@ export class Runner {
     Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
     for (const { untested } of streams.filter(lacksWrites)) untested.push(SKIPPABLE.writes);
     for (const stream of streams)
-      if (!hasWorkedInOutages(stream, this.#disturbances)) stream.untested.push(OUTAGES);
+      pushAll(stream.untested, untestedInOutages(stream, this.#disturbances));
   }
 
   readonly #noteWait = (stream: string, seen: string | null): void => {

@@ -40,8 +40,6 @@ const FAULTS: readonly string[] = [
   'truncate',
   'consumerStepDown',
 ];
-/** Without one of these, it goes without saying that no replica was away. */
-const ABSENCES = ['kill', 'stop', 'lame duck', 'wipe', 'freeze', 'partition'];
 const DEPOSING = 'two leaders at once';
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
@@ -61,8 +59,18 @@ export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
-export const OUTAGES = 'work without one replica';
+export const OUTAGES = {
+  none: 'work without one replica',
+  leader: 'work without the leader',
+  failing: 'some work in an outage',
+} as const;
 const LEFT_OUT = 'left out of the scenario';
+/** These topics go without saying if all the others are open too. */
+const IMPLIED_BY = new Map([
+  [DEPOSING, ['freeze', 'partition']],
+  [OUTAGES.none, ['kill', 'stop', 'lame duck', 'wipe', 'freeze']],
+  [OUTAGES.leader, [OUTAGES.none]],
+]);
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
@@ -80,7 +88,9 @@ const REMARKS = new Map([
   [DRAINING, ' (an even seed keeps none)'],
   [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
-  [OUTAGES, ' (a kill without restartAfter waits for that)'],
+  [OUTAGES.none, ' (a kill without restartAfter waits for that)'],
+  [OUTAGES.leader, ' (only followers stayed away for long enough)'],
+  [OUTAGES.failing, ' (it was failing or behind at the end, without making a stall)'],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);
 /** Checks that the course of a run can prevent. */
@@ -167,8 +177,6 @@ export function untestedOf(
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const hasRemoved = (result?.removedByLimits ?? 0) > 0;
     const hasHeld = result?.verdict === 'held';
-    const survivesOutages =
-      ABSENCES.some((fault) => met.has(fault)) && configs.every((each) => replicasOf(each) > 2);
     const read = result?.consumers ?? [];
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault)),
@@ -178,7 +186,7 @@ export function untestedOf(
       ...idle.map(({ id }) => `the update ${id} (it changed nothing)`),
       isAlone && SINGLE_REPLICA,
       replicasOf(config) > 1 && !wasDeposed && DEPOSING,
-      ...(noted.get(name) ?? []).filter((topic) => topic !== OUTAGES || survivesOutages),
+      ...(noted.get(name) ?? []),
       (result?.servers.length ?? 0) === 0 && SKIPPABLE.content,
       (result?.symptoms.length ?? 0) > 0 && SKIPPABLE.behindSymptoms,
       (isQueue(config) || result?.matched === 0) &&
@@ -233,7 +241,12 @@ export function untestedByAll(runs: Iterable<Untested>): Untested {
 
 /** A run that does not name a feature has a stream without it, and none makes up for the failures of another. */
 function holdsForAll(topic: string): boolean {
-  return topic === MIXED_WORK || topic.startsWith(CONSUMER_KEY) || topic in NEVER_TESTED;
+  return (
+    topic === MIXED_WORK ||
+    topic === OUTAGES.failing ||
+    topic.startsWith(CONSUMER_KEY) ||
+    topic in NEVER_TESTED
+  );
 }
 
 /** The checks that the runs of this row have all left out, and that other runs have made. */
@@ -284,9 +297,9 @@ export function untestedTexts(untested: Untested): string[] {
 function groupsOf(untested: Untested): { topics: string[]; streams: string[] }[] {
   const streamsOf = new Map<string, string[]>();
   for (const [stream, topics] of untested) {
-    // Without either fault, that goes without saying.
-    const isImplied = topics.includes('freeze') && topics.includes('partition');
-    for (const topic of topics.filter((each) => each !== DEPOSING || !isImplied))
+    const isImplied = (topic: string): boolean =>
+      IMPLIED_BY.get(topic)?.every((each) => topics.includes(each)) === true;
+    for (const topic of topics.filter((each) => !isImplied(each)))
       getOrInsert(streamsOf, topic, () => []).push(stream);
   }
   const groups = new Map<string, { topics: string[]; streams: string[] }>();

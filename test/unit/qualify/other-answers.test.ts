@@ -18,24 +18,29 @@ function adminOf(get: Get, changes: object = {}): never {
   } as never;
 }
 
-const stream = {
-  name: 'S',
-  identify: ({ payload }: { payload: Buffer }) => (String(payload) === 'published' ? {} : null),
-} as never;
 const none: Get = () => null;
 const inTheMiddle: Get = (seq) => storedAt(seq, seq > 60 && seq < 70 ? 'cut' : undefined);
 
 it.each<[string, Get, Get, object, boolean | null]>([
   ['the same', storedAt, storedAt, {}, null],
-  ['a message that is removed meanwhile', none, storedAt, {}, null],
+  ['a removed message', none, storedAt, {}, true],
   ['no message', storedAt, none, {}, false],
   ['a last sequence that is too low', storedAt, storedAt, { last_seq: 99 }, false],
   ['one that is too high', storedAt, storedAt, { last_seq: 101 }, false],
   ['another count', storedAt, storedAt, { messages: 0 }, false],
   ['the neighbour', storedAt, (seq) => storedAt(seq - 1), {}, true],
   ['other payloads in the middle', storedAt, inTheMiddle, {}, true],
-  ['a foreign message for a removed one', none, (seq) => storedAt(seq, 'foreign'), {}, true],
 ])('another server gives %s', async (_, own, other, changes, isWrongMessage) => {
-  const answer = await otherAnswer(stream, adminOf(own), adminOf(other, changes));
+  const answer = await otherAnswer('S', adminOf(own), adminOf(other, changes));
   expect(answer?.isWrongMessage ?? null).toBe(isWrongMessage);
+});
+
+it('a message may be removed between two gets', async () => {
+  const asked = new Set<number>();
+  const once: Get = (seq) => (asked.has(seq) ? null : storedAt(seq));
+  const other: Get = (seq) => {
+    asked.add(seq);
+    return null;
+  };
+  expect(await otherAnswer('S', adminOf(once), adminOf(other))).toBeNull();
 });

@@ -7,12 +7,13 @@ import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import {
-  hasWorkedInOutages,
   outagesOf,
+  untestedInOutages,
   untilWorkingInOutage,
 } from '../../../src/qualify/outages.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
+import { OUTAGES, untestedByAll, untestedTexts } from '../../../src/qualify/untested.js';
 
 const SECOND = 1_000;
 const LIMIT_MS = 40 * SECOND;
@@ -25,7 +26,7 @@ type Work = 'load' | 'most of the load' | 'confirmations' | 'deliveries' | 'dele
 function disturbedBy(away: readonly Away[], isPartition = false): Disturbances {
   const disturbances = Object.assign(new Disturbances(), { serverCount: 3 });
   for (const [at, [server, from, until]] of away.entries()) {
-    const absence = { servers: [server], isPartition };
+    const absence = { servers: [server], isPartition, led: server === 'n3' ? [] : ['S'] };
     disturbances.upset(String(at), from * SECOND, true, { absence });
     disturbances.release(String(at), until * SECOND);
   }
@@ -64,7 +65,9 @@ function streamOf(
     origins: [],
     ledger: { messages },
     publisher: { acceptedSizes: [100], refused: [] },
-    periods: () => [{ facts: factsOfConfig({ name: 'S' }), fromMs: 0, untilMs: Infinity }],
+    periods: () => [
+      { facts: factsOfConfig({ name: 'S', ...configs.at(-1) }), fromMs: 0, untilMs: Infinity },
+    ],
     revisions: { configs, confirmed: configs.at(-1), lags: new Map() },
     subjectOf: ({ subject }: Published) => subject,
     watch: { sightings: new Map(holders.map((server) => [server, []])) },
@@ -150,35 +153,39 @@ it('an election that another fault causes starts the limit again', () => {
   expect(stallsOf(streamOf({ load: [10, 70] }), disturbances)).toEqual([]);
 });
 
-it.each<[string, Away[], Seconds, boolean]>([
-  ['after an election', [['n2', 10, 25]], [10, 19], true],
-  ['at first, and then no more', [['n2', 10, 40]], [20, 40], false],
-  ['only after the return', [['n2', 10, 25]], [10, 25], false],
-  ['with a server that is back at once', [['n2', 10, 11]], [0, 0], false],
-  [
-    'in one outage, and another is short',
-    [
-      ['n1', 10, 15],
-      ['n2', 30, 35],
-    ],
-    [30, 35],
-    true,
-  ],
-  [
-    'in one outage, and another is long',
-    [
-      ['n1', 10, 15],
-      ['n2', 30, 60],
-    ],
-    [30, 60],
-    false,
-  ],
-])('a stream that works %s', (_, away, load, isTested) => {
-  expect(hasWorkedInOutages(streamOf({ load }), disturbedBy(away))).toBe(isTested);
+const NONE = [OUTAGES.none, OUTAGES.leader];
+const FIRST: Away = ['n1', 10, 15];
+
+it.each<[string, Away[], Seconds, string[]]>([
+  ['after an election', [['n2', 10, 25]], [10, 19], []],
+  ['without a follower', [['n3', 10, 25]], [0, 0], [OUTAGES.leader]],
+  ['at first, and then no more', [['n2', 10, 40]], [20, 40], [OUTAGES.failing, ...NONE]],
+  ['only after the return', [['n2', 10, 25]], [10, 25], NONE],
+  ['with a server that is back at once', [['n2', 10, 11]], [0, 0], NONE],
+  ['in one outage, and another is short', [FIRST, ['n2', 30, 35]], [30, 35], []],
+  ['in one outage, and another is long', [FIRST, ['n2', 30, 60]], [30, 60], [OUTAGES.failing]],
+])('a stream that works %s', (_, away, load, topics) => {
+  expect(untestedInOutages(streamOf({ load }), disturbedBy(away))).toEqual(topics);
 });
 
-it('a partition shows nothing of its consumers', () => {
-  expect(hasWorkedInOutages(streamOf(), disturbedBy([['n2', 10, 40]], true))).toBe(false);
+it('a partition does not stand for the loss of a server', () => {
+  const disturbances = disturbedBy([['n2', 10, 40]], true);
+  expect(untestedInOutages(streamOf(), disturbances)).toEqual(NONE);
+});
+
+it('most acknowledgements must not fail', () => {
+  const stream = streamOf({ confirmations: [10, 70] });
+  for (const each of stream.consumers[0]!.acknowledgements)
+    if (each.atMs % (4 * SECOND) === 0) Object.assign(each, { hasFailed: false });
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toEqual([
+    expect.stringMatching(/books confirmed no acknowledgement, again and again$/),
+  ]);
+});
+
+it('a limit that is out of reach excuses no lapses', () => {
+  const config = { num_replicas: 3, max_msg_size: 1_000_000 };
+  const stream = streamOf({ 'most of the load': [10, 70] }, [config]);
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toHaveLength(1);
 });
 
 it.each<[Work, Seconds, number, boolean]>([
@@ -213,4 +220,10 @@ it('a subject that fails three times and then falls idle is no stall', () => {
   const stream = streamOf({ load: [14, 17] });
   for (const each of stream.ledger.messages.slice(14, 17)) Object.assign(each, { subject: 'few' });
   expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toEqual([]);
+});
+
+it('a run without an outage does not make up for one that took only a follower', () => {
+  const runs = [NONE, [OUTAGES.leader]].map((topics) => new Map([['S', topics]]));
+  expect(untestedTexts(runs[0]!).join()).not.toContain(OUTAGES.leader);
+  expect(untestedTexts(untestedByAll(runs))[0]).toContain(OUTAGES.leader);
 });

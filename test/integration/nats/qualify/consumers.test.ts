@@ -110,7 +110,7 @@ onServers('consumers of a scenario', () => {
     });
     expect(summary.streams[0]).toMatchObject({
       symptom: 'unavailable',
-      reasons: [expect.stringContaining('no right answer through n2')],
+      reasons: [expect.stringContaining('answers differently through n2')],
     });
   });
 

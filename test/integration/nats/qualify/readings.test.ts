@@ -533,7 +533,8 @@ onServers('the readings of a stream', () => {
     const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
     const { summary } = await runHarmed({ streams, faults });
     expect(summary.verdict).toBe('held');
-    expect(summary.notTestedByStream['S']).not.toContain(OUTAGES);
+    for (const topic of Object.values(OUTAGES))
+      expect(summary.notTestedByStream['S']).not.toContain(topic);
   });
 
   it('find a stream that takes no load while a follower is down', async () => {
