@@ -316,14 +316,11 @@ export class FaultSchedule {
     );
   }
 
-  #deposedBy({ roles, cutOff }: Progress): string[] {
-    return cutOff.flatMap((server) =>
-      Object.entries(roles.get(server) ?? {}).flatMap(([name, role]) =>
-        role === 'leader' && !cutOff.includes(this.#options.monitor.leaderOf(name) ?? server)
-          ? name
-          : [],
-      ),
-    );
+  #deposedBy(progress: Progress): string[] {
+    return ledByCutOff(progress).filter((name) => {
+      const leader = this.#options.monitor.leaderOf(name);
+      return leader !== null && !progress.cutOff.includes(leader);
+    });
   }
 
   #record(event: ClusterEvent): void {
@@ -419,14 +416,21 @@ function scopeOf({ action: { kind }, streams }: StreamFaultPlan): readonly strin
     : undefined;
 }
 
-/** A server that can still send, or that only some others reach, may disturb every election. */
-function absenceOf({ fault: { action }, outcome, cutOff, roles }: Progress): Absence | undefined {
-  if (!lasts(outcome) || action.kind === 'killAll') return undefined;
-  const led = cutOff.flatMap((server) =>
+/** The streams whose leader the fault has taken from the majority. */
+function ledByCutOff({ roles, cutOff }: Progress): string[] {
+  return cutOff.flatMap((server) =>
     Object.entries(roles.get(server) ?? {}).flatMap(([name, role]) =>
       role === 'leader' ? name : [],
     ),
   );
+}
+
+/** A server that can still send, or that only some others reach, may disturb every election. */
+function absenceOf(progress: Progress): Absence | undefined {
+  const { fault, outcome, cutOff } = progress;
+  const { action } = fault;
+  if (!lasts(outcome) || action.kind === 'killAll') return undefined;
+  const led = ledByCutOff(progress);
   if (action.kind !== 'partition') return { servers: cutOff, isPartition: false, led };
   const { links } = action;
   const isClean = links.kind !== 'shape' && (!('way' in links) || links.way === 'both');
