@@ -82,6 +82,13 @@ export class Disturbances {
     return maxOf(Array.from(this.#upsets.values(), ({ fromMs }) => fromMs));
   }
 
+  /** The servers that are down, frozen or cut off now. */
+  get absent(): string[] {
+    return [...this.#upsets.values()].flatMap(({ untilMs, absence }) =>
+      untilMs === Infinity ? (absence?.servers ?? []) : [],
+    );
+  }
+
   /** A fault begins that can lose messages or move leaders. @param lasts  until `release` */
   upset(id: string, fromMs: number, lasts: boolean, reach: Reach = {}): void {
     this.#upsets.set(id, { fromMs, untilMs: lasts ? Infinity : fromMs, ...reach });

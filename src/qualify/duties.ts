@@ -14,6 +14,7 @@ import type { Attempt } from './workloads/workload.js';
 /** Well beyond the longest ack wait of a run. */
 export const DELIVERED_WITHIN_MS = 5_000;
 const WHOLE = 'of its load';
+const THROUGH = 'through ';
 /** The errors for an oversized message, and for a batch that contains such a message. */
 const SIZE_REFUSAL = /message size exceeds|message too? large|batch is incomplete/;
 
@@ -42,6 +43,8 @@ export type RemovedMs = (seq: number) => number;
 
 export interface Duties {
   readonly load: readonly Duty[];
+  /** The load that went through none of these servers, and its share through each other one. */
+  loadWithout(servers: readonly string[]): Duty[];
   readonly copying: readonly Duty[];
   readonly workloads: readonly Duty[];
   readonly updates: readonly Duty[];
@@ -62,8 +65,13 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
   const own = new Room(stream);
   const updates = updatesOf(stream);
   if (stream.origin === null) {
+    const answered = own.rightlyRefused;
     return {
-      load: loadOf(stream, fitting, own.rightlyRefused),
+      load: loadOf(stream, fitting, answered),
+      loadWithout: (servers) => {
+        const sent = fitting.filter(({ through = '' }) => !servers.includes(through));
+        return loadOf(stream, sent, answered, true);
+      },
       copying: [],
       workloads: workloadsOf(stream, own),
       updates,
@@ -99,7 +107,8 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     const last = hasSources(stream.config) ? skipped + seqs.length : maxOf(seqs);
     return isKept && seqs.length > 0 && (lasts.at(-1) ?? 0) < last;
   };
-  return { load: [], copying: [copying], workloads: [], updates, consumers, lacksAnyBefore };
+  const noClients = { load: [], loadWithout: () => [], workloads: [] };
+  return { ...noClients, copying: [copying], updates, consumers, lacksAnyBefore };
 }
 
 /** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */
@@ -107,19 +116,21 @@ function loadOf(
   { publisher }: TestedStream,
   fitting: readonly Published[],
   answered: ReadonlySet<Published>,
+  isByServer = false,
 ): Duty[] {
   const sizes = new Set(publisher.acceptedSizes);
   const parts = new Map<string, Attempt[]>();
   const known = new Set<string>();
   const steady = new Set([WHOLE, ...Array.from(sizes, ofSize)]);
   for (const message of fitting) {
-    const { subject, size, sentMs, seq, headerBytes } = message;
+    const { subject, size, sentMs, seq, headerBytes, through } = message;
     const hasFailed = seq === null && !answered.has(message);
     if (headerBytes !== undefined) continue;
     // After the load, small messages ask whether it takes any.
     const ofOthers = size === SIZE_MIN && hasFailed ? [WHOLE] : [];
     const own = [WHOLE, `on ${subject}`, ofSize(size)];
     if (!known.has(subject)) own.push('on a new subject');
+    if (isByServer && through !== undefined) own.push(`${THROUGH}${through}`);
     known.add(subject);
     for (const part of sizes.has(size) ? own : ofOthers)
       getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
@@ -128,9 +139,11 @@ function loadOf(
   return [...parts]
     .filter(([part, { length }]) => steady.has(part) || length > SHORT_LIVED.places.length)
     .map(([part, attempts]) => {
+      // A comparison must not tell two runs apart by the server that happened to be left.
+      const kind = part.startsWith(THROUGH) ? `${THROUGH}one server` : part;
       return {
         symptom: 'unavailable',
-        parts: ['pauses', `pauses ${part}`],
+        parts: ['pauses', `pauses ${kind}`],
         text: `it took no message ${part}`,
         attempts,
         isSteady: steady.has(part),

@@ -9,11 +9,17 @@ import type { Disturbances } from './disturbances.js';
 
 export type Entrance = JetStreamAdmin['connection'];
 
+/** The server and the connection for a message. Neither is set for the run's own connection. */
+export interface Route {
+  readonly server?: string;
+  readonly connection?: Entrance | undefined;
+}
+
 export class Entrances implements AsyncDisposable {
   readonly #clients = new Map<string, JetStreamAdmin>();
-  readonly #disturbances: Pick<Disturbances, 'partitions'>;
+  readonly #disturbances: Pick<Disturbances, 'partitions' | 'absent'>;
 
-  constructor(disturbances: Pick<Disturbances, 'partitions'>) {
+  constructor(disturbances: Pick<Disturbances, 'partitions' | 'absent'>) {
     this.#disturbances = disturbances;
   }
 
@@ -36,10 +42,12 @@ export class Entrances implements AsyncDisposable {
     return Array.from(this.#clients.values(), ({ connection }) => connection);
   }
 
-  /** Those that share the load now. Undefined stands for the run's own connection. */
-  get ofLoad(): (Entrance | undefined)[] {
-    const isShared = this.#disturbances.partitions.size > 0 && this.#clients.size > 0;
-    return isShared ? this.connections : [undefined];
+  /** Those that share the load now. The run's own connection stays, so that a frozen server can get writes. */
+  get ofLoad(): Route[] {
+    const { partitions, absent } = this.#disturbances;
+    const all = Array.from(this.#clients, ([server, { connection }]) => ({ server, connection }));
+    if (partitions.size > 0 && all.length > 0) return all;
+    return [{}, ...all.filter(({ server }) => absent.length > 0 && !absent.includes(server))];
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -27,6 +27,8 @@ export interface Published {
   readonly sentMs: number;
   /** The sequence in its acknowledgement; null: none came, so it may be stored or not. */
   seq: number | null;
+  /** The server that it was sent to, if it went out while several shared the load. */
+  through?: string;
   acknowledgedMs?: number;
   refusedMs?: number;
   /** The time that it had when it was first read, in nanoseconds since 1970. */

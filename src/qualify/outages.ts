@@ -45,10 +45,11 @@ function keepsMajority(
 }
 
 /** In a partition, only the load is sure to reach the majority. New streams and consumers need all their servers. */
-export function dutiesIn({ isPartition }: Outage, duties: Duties, leadMs: number | null): Duty[] {
-  if (isPartition) return [...duties.load.filter(({ isSteady }) => isSteady), ...duties.copying];
+export function dutiesIn(outage: Outage, duties: Duties, leadMs: number | null): Duty[] {
+  const stored = [...duties.loadWithout(outage.servers), ...duties.copying];
+  if (outage.isPartition) return stored;
   const workloads = duties.workloads.filter(({ needsAllServers }) => needsAllServers !== true);
-  return [...duties.load, ...duties.copying, ...workloads, ...duties.consumers(leadMs)];
+  return [...stored, ...workloads, ...duties.consumers(leadMs)];
 }
 
 /** Whether each kind of steady work has succeeded, and nothing is still failing at the end. */
@@ -62,7 +63,6 @@ function hasWorked(stream: TestedStream, outage: Outage): boolean {
       attempts.every(({ atMs }) => atMs < goneMs)) ||
     attempts.some(({ atMs, hasFailed }) => !hasFailed && atMs >= goneMs);
   const hasLapses = (part: Part): boolean =>
-    !outage.isPartition &&
     recurringIn(part, span, stream).some(({ atMs }) => atMs > span.fromMs + ELECTED_WITHIN_MS);
   const works = (part: Part): boolean =>
     hasBegun(part) && openRowOf(part, span).length === 0 && !hasLapses(part);
@@ -74,7 +74,7 @@ function hasWorked(stream: TestedStream, outage: Outage): boolean {
   );
 }
 
-/** The topics that its outages leave open. A partition shows too little, because a share of the load has to fail. */
+/** The topics that its outages leave open. A partition shows too little, because it requires no work of other clients. */
 export function untestedInOutages(stream: TestedStream, disturbances: Disturbances): string[] {
   const own = outagesOf(stream, disturbances).filter(({ servers }) =>
     servers.some((server) => stream.watch.sightings.has(server)),

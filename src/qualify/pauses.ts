@@ -67,10 +67,7 @@ function stallsIn(
     const parts = part.parts.map((each) => `${each} in an outage`);
     const ms = maxOf([0, ...rowsMs(part.attempts, outage, rules)]);
     if (ms > limitMs) return stallFor(ms, { ...part, parts }, away);
-    // In a partition, the share of the load that goes through the minority has to fail.
-    const stall = outage.isPartition
-      ? null
-      : requestStallOf(part, outage, stream, limitMs + lateMs);
+    const stall = requestStallOf(part, outage, stream, limitMs + lateMs);
     return stall === null ? [] : stallFor(stall.ms, { ...part, parts, text: stall.text }, away);
   });
   const isOwn = ({ consumer }: Obstacle): boolean => consumer === undefined;

@@ -7,7 +7,7 @@ import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
-import type { Entrance, Entrances } from './entrances.js';
+import type { Entrance, Entrances, Route } from './entrances.js';
 import { filled, isOpenEnded, FULL_REFUSAL } from './config.js';
 import {
   headerBytesOf,
@@ -128,15 +128,15 @@ export class Publisher {
   async run(entrances: Entrances, signal: AbortSignal, onStarted: () => void): Promise<void> {
     const { rate, sizes } = this.#load;
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
-    const pending = new Map<Entrance | undefined, Set<Promise<void>>>();
-    const pendingOn = (way?: Entrance) => getOrInsert(pending, way, () => new Set());
+    const pending = new Map<Route['server'], Set<Promise<void>>>();
+    const pendingOn = ({ server }: Route) => getOrInsert(pending, server, () => new Set());
     while (await passes((1_000 * perTick) / rate, signal)) {
       const { ofLoad } = entrances;
       for (let left = perTick; left > 0; left--) {
         const ways = ofLoad.filter((each) => pendingOn(each).size < PENDING_MAX);
         if (ways.length === 0) break;
         const [subject, size] = [this.nextSubject(), this.#prng.pick('size', sizes)];
-        const way = ways.length === 1 ? ways[0] : this.#prng.pick('entrance', ways);
+        const way = ways.length === 1 ? ways[0]! : this.#prng.pick('entrance', ways);
         const sent: Promise<void> = this.publish(subject, size, way).then(({ seq, sentMs }) => {
           if (seq !== null) this.loadStoredMs = Math.max(this.loadStoredMs ?? 0, sentMs);
           pendingOn(way).delete(sent);
@@ -190,9 +190,9 @@ export class Publisher {
     return null;
   }
 
-  async #refusedOf(drafts: readonly Draft[], entrance?: Entrance): Promise<Published | null> {
+  async #refusedOf(drafts: readonly Draft[], connection?: Entrance): Promise<Published | null> {
     const sent = await Promise.all(
-      drafts.map(({ subject, size }) => this.publish(subject, size, entrance)),
+      drafts.map(({ subject, size }) => this.publish(subject, size, { connection })),
     );
     const never = new Map(this.neverAccepted);
     return sent.find(({ seq, size }) => seq === null && !never.has(size)) ?? null;
@@ -322,9 +322,10 @@ export class Publisher {
   async publish(
     subject: string,
     size: number,
-    connection = this.#admin.connection,
+    { server, connection = this.#admin.connection }: Route = {},
   ): Promise<Published> {
     const message = this.#ledger.add(subject, size, Date.now());
+    if (server !== undefined) message.through = server;
     const text = this.#textOf(message);
     try {
       const { seq, isDuplicate } = await publishOnce(connection, text, ANSWER_WITHIN_MS);

@@ -90,20 +90,42 @@ function stallsOf(stream: TestedStream, disturbances: Disturbances): string[] {
   return pausesOf(stream, rules).map(({ text }) => text);
 }
 
-it.each<[Work, string[], string[]]>([
-  ['load', ['for 59 s while n2 was away it took no message of its load'], ['load']],
-  ['deliveries', ['for 1 min 0 s while n2 was away its consumer books delivered nothing new'], []],
-  ['deletes', ['for 59 s while n2 was away deletes failed'], []],
+it.each<[Work, string[]]>([
+  ['load', ['for 59 s while n2 was away it took no message of its load']],
+  ['deliveries', ['for 1 min 0 s while n2 was away its consumer books delivered nothing new']],
+  ['deletes', ['for 59 s while n2 was away deletes failed']],
   [
     'most of the load',
     ['for 57 s while n2 was away it took no message of its load, again and again'],
-    [],
   ],
-  ['lifecycle', [], []],
-])('%s must go on without a server, and in a partition only the load', (work, down, cutOff) => {
+  ['lifecycle', []],
+])('%s must go on without a server, and in a partition only the load', (work, down) => {
   const stream = streamOf({ [work]: [10, 70] });
   expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toEqual(down);
-  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]], true))).toHaveLength(cutOff.length);
+  const cutOff = work.endsWith('load') ? down : [];
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]], true))).toEqual(cutOff);
+});
+
+it.each<[string, number]>([
+  ['n1', 1],
+  ['n2', 0],
+  ['n3', 1],
+])('the load through %s fails while n2 is cut off: %i stalls', (server, count) => {
+  const stream = streamOf();
+  for (const each of stream.ledger.messages.slice(10, 70)) {
+    each.through = `n${1 + (each.id % 3)}`;
+    if (each.through === server) each.seq = null;
+  }
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]], true))).toHaveLength(count);
+});
+
+it('a server that takes none of its small share of the load is named', () => {
+  const stream = streamOf();
+  for (const each of stream.ledger.messages.filter(({ id }) => id % 12 === 0))
+    Object.assign(each, { through: 'n3', seq: null });
+  expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toEqual([
+    'for 58 s while n2 was away it took no message through n3',
+  ]);
 });
 
 it.each<[string, Json[], string[], number]>([
