@@ -4,6 +4,7 @@ import { STARTED_EMPTY } from './backlog.js';
 import { FULL_REFUSAL } from './config.js';
 import { EVERYWHERE, UNMARKED } from './differences.js';
 import type { Finding } from './findings.js';
+import { CATCH_UP_RETRY } from './log-signs.js';
 import { PUSHED_OUT } from './workloads/rules.js';
 
 type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer' | 'parts' | 'workloads' | 'text'>;
@@ -36,6 +37,10 @@ const KNOWN: readonly KnownBug[] = [
   {
     title: 'A stream with sources stops when it scales up',
     isLike: ({ symptom, traits }) => symptom === 'stuck' && traits === 'sources, scaled',
+  },
+  {
+    title: 'A former leader drops its uncommitted entries one at a time',
+    isLike: ({ text }) => text.includes(CATCH_UP_RETRY),
   },
   {
     title: 'The followers of a mirror miss what its leader skips',

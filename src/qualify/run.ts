@@ -1,4 +1,5 @@
 /** One run of a scenario with `streams`, and its summary. */
+import { pushAll } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
 import type { ServerSummary } from '../base/server-summary.js';
 import { versionOf } from '../nats/servers/binary.js';
@@ -9,6 +10,7 @@ import type { Verdict } from '../run/types.js';
 import type { FaultOutcome } from './faults.js';
 import { followersReport } from './inventory.js';
 import { UNJUDGED, type StreamResult } from './stream-result.js';
+import { monitoringPanicsIn, withCatchUpRetries } from './log-signs.js';
 import type { StreamsPlan } from './plan.js';
 import { notTestedOf, untestedOf, type NotTested, type Untested } from './untested.js';
 import { Runner, type RunOptions, type RunReason } from './runner.js';
@@ -63,10 +65,12 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     followersReport([...Object.values(versions), ...compared]),
   );
   await runner.run();
-  const { reasons, faults, streams, blocks, endedOn, unhealthy, serverFiles } = runner;
+  const { reasons, faults, blocks, endedOn, unhealthy, serverFiles } = runner;
+  const streams = runner.streams.map((stream) => withCatchUpRetries(stream, serverFiles));
   const untested = untestedOf(plan, runner, runner.topics, runner.hasFollowerStates);
   const evidence = [examined('streams', streams.length, plan.streams.length)];
   const verdict = decide([...reasons, ...streams], evidence);
+  if (verdict === 'inconclusive') pushAll(reasons, monitoringPanicsIn(serverFiles));
   const summary: StreamsSummary = {
     schema: 1,
     name: plan.scenario.name,
