@@ -16,8 +16,8 @@ import type { Attempt, Seen } from './workload.js';
  */
 const TOGETHER_MS = 1_000;
 const LATEST_ACKS = 10;
-/** Without a fault, a push arrives within this time of a confirmation that was sent after it. */
-const PUSHED_WITHIN_MS = 3_000;
+/** Without a fault, a delivery arrives within this time of a confirmation that was sent after it. */
+const ARRIVED_WITHIN_MS = 3_000;
 
 interface Fate {
   readonly seqs: Set<number>;
@@ -39,7 +39,7 @@ interface Fate {
     readonly atMs: number;
     readonly isPush: boolean;
     readonly isOvertaken: boolean;
-    /** Only its time shows that it was sent after the confirmation. */
+    /** It may have been under way since before the confirmation, if a fault held it up. */
     readonly isLateOnly: boolean;
   }[];
 }
@@ -144,7 +144,9 @@ export class Deliveries {
     const sinceMs = pulledMs ?? this.newest.sentMs;
     const before = (untilMs: number): Fate['confirmations'][0] | undefined =>
       fate.confirmations.findLast((each) => each.atMs < untilMs);
-    const confirmed = before(sinceMs) ?? before(pulledMs ?? atMs - PUSHED_WITHIN_MS);
+    // So does the answer to a pull that has waited, unless a former leader has kept that pull.
+    const confirmed =
+      before(sinceMs) ?? before(Math.max(this.newest.sentMs, atMs - ARRIVED_WITHIN_MS));
     if (fate.seqs.has(seq) && confirmed !== undefined)
       fate.repeats.push({
         ackedMs: confirmed.sentMs,

@@ -110,6 +110,18 @@ it.each([
   expect(symptomsOf(deliveries, false, isUpset)).toEqual(symptoms);
 });
 
+it.each([
+  ['at once', 99, 15, false, []],
+  ['after a message that was sent later', 99, 30, false, ['redelivered']],
+  ['much later', 9_000, 15, false, ['redelivered']],
+  ['much later, near a fault', 9_000, 30, true, []],
+])('a message comes again to a pull that has waited, %s', (_, atMs, sentMs, isUpset, symptoms) => {
+  const deliveries = confirmed();
+  deliveries.add({ ...MESSAGE, sentMs, seq: 2 }, { seq: 2, deliverySeq: 2, pulledMs: 0 }, 50);
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 3, pulledMs: 0 }, atMs);
+  expect(symptomsOf(deliveries, false, isUpset)).toEqual(symptoms);
+});
+
 it('a push that comes again under an old number is late only as long as a fault can hold it', () => {
   const deliveries = confirmed();
   deliveries.add(
