@@ -4,7 +4,15 @@ import { poll } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
 import type { Disturbances, Outage } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Duties, type Duty } from './duties.js';
-import { openRowOf, partsIn, recurringIn, removalsIn, type Part } from './lapses.js';
+import {
+  LAPSES,
+  openRowOf,
+  partsIn,
+  recurringIn,
+  removalsIn,
+  startOf,
+  type Part,
+} from './lapses.js';
 import { stallLimitOf, type StallLimits } from './stall-limits.js';
 import type { TestedStream } from './stream.js';
 import { OUTAGES } from './untested.js';
@@ -14,7 +22,7 @@ const GONE_AFTER_MS = 1_000;
 /** An election, and the time-out of a request that it has lost. */
 const ELECTED_WITHIN_MS = 15_000;
 /** Servers take a peer for lost after 10 s, and what fails from then on needs time to show. Upstream: raft.go, lostQuorumIntervalDefault. */
-const AWAY_MIN_MS = 20_000;
+const AWAY_MIN_MS = 25_000;
 /** The last requests of a row of failures are still under way. */
 const STALL_SHOWS_WITHIN_MS = 10_000;
 const LOOK_EVERY_MS = 1_000;
@@ -62,8 +70,13 @@ function hasWorked(stream: TestedStream, outage: Outage): boolean {
     ((kind !== undefined || symptom !== 'unavailable') &&
       attempts.every(({ atMs }) => atMs < goneMs)) ||
     attempts.some(({ atMs, hasFailed }) => !hasFailed && atMs >= goneMs);
-  const hasLapses = (part: Part): boolean =>
-    recurringIn(part, span, stream).some(({ atMs }) => atMs > span.fromMs + ELECTED_WITHIN_MS);
+  // In a short outage, only a success shows that the election is over.
+  const hasLapses = (part: Part): boolean => {
+    const successes = part.attempts.filter(({ atMs, hasFailed }) => !hasFailed && atMs >= goneMs);
+    const workedMs = Math.max(startOf(successes), span.untilMs - LAPSES.apartMs);
+    const electedMs = Math.min(span.fromMs + ELECTED_WITHIN_MS, workedMs);
+    return recurringIn(part, span, stream).some(({ atMs }) => atMs > electedMs);
+  };
   const works = (part: Part): boolean =>
     hasBegun(part) && openRowOf(part, span).length === 0 && !hasLapses(part);
   const duties = dutiesOf(stream, removalsIn(stream));

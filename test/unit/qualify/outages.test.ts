@@ -190,6 +190,15 @@ it.each<[string, Away[], Seconds, string[]]>([
   expect(untestedInOutages(streamOf({ load }), disturbedBy(away))).toEqual(topics);
 });
 
+it('an outage of any length in which most of the load fails proves no work', () => {
+  for (let until = 20; until < 70; until++) {
+    const stream = streamOf({ 'most of the load': [10, until] });
+    expect(untestedInOutages(stream, disturbedBy([['n2', 10, until]])), `${until}`).toContain(
+      OUTAGES.none,
+    );
+  }
+});
+
 it('a partition does not stand for the loss of a server', () => {
   const disturbances = disturbedBy([['n2', 10, 40]], true);
   expect(untestedInOutages(streamOf(), disturbances)).toEqual(NONE);
@@ -211,14 +220,15 @@ it('a limit that is out of reach excuses no lapses', () => {
 });
 
 it.each<[Work, Seconds, number, boolean]>([
-  ['load', [0, 0], 29, true],
-  ['load', [10, 18], 30, false],
+  ['load', [0, 0], 34, true],
+  ['load', [10, 18], 35, false],
   ['load', [10, 35], 35, true],
   ['load', [10, 35], 50, false],
-  ['load', [20, Infinity], 30, true],
-  ['most of the load', [10, Infinity], 40, true],
-  ['confirmations', [10, Infinity], 30, true],
-  ['lifecycle', [10, Infinity], 30, false],
+  ['load', [25, Infinity], 35, true],
+  ['most of the load', [10, Infinity], 35, true],
+  ['most of the load', [25, Infinity], 35, true],
+  ['confirmations', [10, Infinity], 35, true],
+  ['lifecycle', [10, Infinity], 35, false],
 ])(
   'if %s fails in %j, the server of 10 s stays away at %d s: %s',
   async (work, span, now, stays) => {

@@ -142,7 +142,7 @@ it('a push that comes again under an old number is late only as long as a fault 
 it.each([
   ['at once', 11, false, ['duplicated']],
   ['near a fault', 11, true, []],
-  ['after the time of an election', 5_000, false, []],
+  ['after the time of an election', 5_000, false, ['redelivered']],
 ])('a delivery comes again under its number, %s', (_, atMs, isUpset, symptoms) => {
   const deliveries = confirmed();
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 0 }, atMs);
