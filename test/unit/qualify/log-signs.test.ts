@@ -34,6 +34,20 @@ it.each([
   },
 );
 
+it.each([
+  ['n2', true],
+  ['n3', false],
+])(
+  '%s retries, and the load stalls while n3 is away: the warning is named: %s',
+  (server, isNamed) => {
+    const text = 'for 1 min 10 s while n3 was away it took no message of its load';
+    const symptom = { symptom: 'unavailable', text, parts: ['pauses of its load in an outage'] };
+    const stream = { symptoms: [symptom], reasons: [text] } as unknown as StreamResult;
+    const { reasons } = withCatchUpRetries(stream, new Map([[server, RETRY.repeat(10)]]));
+    expect(reasons[0]!.includes(`the log of ${server} repeats`)).toBe(isNamed);
+  },
+);
+
 it('a panic of the monitoring port is named once for its server', () => {
   const logs = new Map(Object.entries({ n1: RETRY, n2: PANIC.repeat(3) }));
   expect(monitoringPanicsIn(logs).map(({ text }) => text)).toEqual([
