@@ -2,6 +2,7 @@
 import { getOrInsert, maxOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
 import { firstSeqOf, FULL_REFUSAL, hasSources } from './config.js';
+import type { Outage } from './disturbances.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { SHORT_LIVED } from './publisher.js';
 import { Room } from './room.js';
@@ -43,8 +44,8 @@ export type RemovedMs = (seq: number) => number;
 
 export interface Duties {
   readonly load: readonly Duty[];
-  /** The load that went through none of these servers, and its share through each other one. */
-  loadWithout(servers: readonly string[]): Duty[];
+  /** The load that owes nothing to the servers which are away, and its share through each other one. */
+  loadIn(outage: Outage): Duty[];
   readonly copying: readonly Duty[];
   readonly workloads: readonly Duty[];
   readonly updates: readonly Duty[];
@@ -68,8 +69,11 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     const answered = own.rightlyRefused;
     return {
       load: loadOf(stream, fitting, answered),
-      loadWithout: (servers) => {
-        const sent = fitting.filter(({ through = '' }) => !servers.includes(through));
+      loadIn: ({ servers, untilMs }) => {
+        const sent = fitting.filter(
+          ({ through = '', acknowledgedMs = 0 }) =>
+            !servers.includes(through) && acknowledgedMs <= untilMs,
+        );
         return loadOf(stream, sent, answered, true);
       },
       copying: [],
@@ -107,7 +111,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     const last = hasSources(stream.config) ? skipped + seqs.length : maxOf(seqs);
     return isKept && seqs.length > 0 && (lasts.at(-1) ?? 0) < last;
   };
-  const noClients = { load: [], loadWithout: () => [], workloads: [] };
+  const noClients = { load: [], loadIn: () => [], workloads: [] };
   return { ...noClients, copying: [copying], updates, consumers, lacksAnyBefore };
 }
 

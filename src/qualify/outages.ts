@@ -54,7 +54,7 @@ function keepsMajority(
 
 /** In a partition, only the load is sure to reach the majority. New streams and consumers need all their servers. */
 export function dutiesIn(outage: Outage, duties: Duties, leadMs: number | null): Duty[] {
-  const stored = [...duties.loadWithout(outage.servers), ...duties.copying];
+  const stored = [...duties.loadIn(outage), ...duties.copying];
   if (outage.isPartition) return stored;
   const workloads = duties.workloads.filter(({ needsAllServers }) => needsAllServers !== true);
   return [...stored, ...workloads, ...duties.consumers(leadMs)];

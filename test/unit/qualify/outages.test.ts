@@ -199,6 +199,12 @@ it('an outage of any length in which most of the load fails proves no work', () 
   }
 });
 
+it('a message that is acknowledged only after the return is no work in the outage', () => {
+  const stream = streamOf();
+  for (const each of stream.ledger.messages.slice(10, 14)) each.acknowledgedMs = 14.5 * SECOND;
+  expect(untestedInOutages(stream, disturbedBy([['n2', 10, 14]]))).toEqual(NONE);
+});
+
 it('a partition does not stand for the loss of a server', () => {
   const disturbances = disturbedBy([['n2', 10, 40]], true);
   expect(untestedInOutages(streamOf(), disturbances)).toEqual(NONE);
