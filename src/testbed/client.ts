@@ -1,8 +1,10 @@
 /** lockstep's own connection to a test bed. It leaves a server that is down, frozen or partitioned. */
 import { LockstepError } from '../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../base/json.js';
+import { API_ERROR } from '../nats/assumptions.js';
 import type { Settings } from '../nats/connect/settings.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { unlessApiError } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { NatsCluster } from '../nats/servers/cluster.js';
 import type { NatsServer } from '../nats/servers/server.js';
@@ -81,12 +83,21 @@ export function filtersOf({ config }: Json): readonly string[] {
   return Array.isArray(several) ? several.map(textOf) : [textOf(one) || '>'];
 }
 
-/** Every consumer in the account. It asks each one, because a list omits those without a leader. */
-export async function listConsumers(admin: JetStreamAdmin): Promise<ListedConsumer[]> {
+/**
+ * Every consumer in the account. It asks each one, because a list omits those without a leader.
+ *
+ * @param mayBeDeleted  leaves out one that is not found. A server that has just started also denies one that exists.
+ */
+export async function listConsumers(
+  admin: JetStreamAdmin,
+  mayBeDeleted = false,
+): Promise<ListedConsumer[]> {
   const consumers: ListedConsumer[] = [];
   for (const stream of await admin.streamNames()) {
     for (const name of await admin.consumerNames(stream)) {
-      consumers.push({ stream, name, info: await admin.consumerInfo(stream, name) });
+      const asked = admin.consumerInfo(stream, name);
+      const info = await (mayBeDeleted ? unlessApiError(asked, API_ERROR.consumerNotFound) : asked);
+      if (info !== null) consumers.push({ stream, name, info });
     }
   }
   return consumers;

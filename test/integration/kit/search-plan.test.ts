@@ -590,7 +590,7 @@ it.each([
   ]);
 });
 
-it('an instance with siblings has to work again after every fault', () => {
+it('an instance with siblings has to work again after every fault, and once so have the others', () => {
   const baseline = baselineOf(
     work([20, 20], 'serial', () => 0),
     { hasSiblings: true },
@@ -603,8 +603,39 @@ it('an instance with siblings has to work again after every fault', () => {
     'partition',
     'serverRestart',
   );
-  expect(new Set(points.map(({ alone }) => alone))).toEqual(new Set([true]));
+  const others = points.filter(({ alone }) => alone !== true);
+  expect(others.map(({ fault, othersAlone, together }) => [fault, othersAlone, together])).toEqual([
+    ['killBeforeAck', true, undefined],
+    ['killAfterAck', true, undefined],
+    ['randomKill', true, undefined],
+    ['partition', undefined, true],
+  ]);
 });
+
+it.each([
+  [6, ['books', 'pings']],
+  [5_000, []],
+])(
+  'a last message of another consumer at %i ms needs a fault without a hold: %j',
+  (atMs, names) => {
+    const orders = [0, 1, 2].map((at) => {
+      return { subject: 'in.order', receivedMs: 1_000 * at, ackedMs: 1_000 * at + 100 };
+    });
+    const baseline = baselineOf([
+      ...orders,
+      { subject: 'in.ping', receivedMs: atMs, ackedMs: atMs + 1 },
+    ]);
+    const [shop] = baseline.services;
+    const steps = shop!.steps.map((step) =>
+      step.seq === 4 ? { ...step, consumer: 'pings' } : step,
+    );
+    const streams = [{ ...baseline.streams[0]!, durables: ['books', 'pings'] }];
+    const points = pointsOf({ ...baseline, streams, services: [{ ...shop!, steps }] }, 'loseAck');
+    expect(points.flatMap(({ hold, consumer }) => (hold === 0 ? consumer : [])).sort()).toEqual(
+      names,
+    );
+  },
+);
 
 it.each(['serial', 'overlapping'] as const)(
   'each publish of a handler gets a point: %s',
@@ -1381,7 +1412,7 @@ describe('the result', () => {
     const [first] = goalsWith({ hold: 0 }, [trials[0]!.goal]);
     for (const { point, goal } of [
       ...trials,
-      { ...trials[0]!, goal: { ...first!, hasOtherHold: true } },
+      { ...trials[0]!, goal: { ...first!, isRepeat: true } },
     ])
       coverage.add(
         { trial: { point, outcome: 'passed' }, proof: proved(''), failure: null } as never,

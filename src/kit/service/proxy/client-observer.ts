@@ -32,7 +32,7 @@ const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
 const SERVICE_ERROR = /^Nats-Service-Error(-Code)?:/im;
 const ERROR_CODE = /^Nats-Service-Error-Code: *(\S.{0,119})/im;
 const ID = /^Nats-Msg-Id:.*/im;
-const INBOX = '_INBOX.';
+export const INBOX = '_INBOX.';
 
 type Feed = Pick<Delivery, 'stream' | 'consumer'>;
 type OwnStep = Omit<Step, 'service'>;

@@ -1,4 +1,5 @@
-/** Leaves the later work to the instance that was hit, because a second one would hide that it is dead. */
+/** Leaves the later work to the instance that was hit, or to the others, because each would hide that another is dead. */
+import { listed } from '../../../base/text.js';
 import { poll } from '../../../io/waits.js';
 import type { Service } from '../service.js';
 import { awaitWork, lookForWork } from './await-work.js';
@@ -24,10 +25,10 @@ export async function shareTheRest(on: Injection, isMet: () => boolean): Promise
 }
 
 /**
- * Disconnects its siblings once they have nothing in hand. Returns a wait for its work, at the end
- * of which they may connect again; null: it has no siblings.
+ * Disconnects its siblings, or with `othersAlone` itself, once they have nothing in hand. Returns a wait
+ * for the work of the rest, at the end of which they may connect again; null: it has no siblings.
  *
- * @param isMet  whether it has worked again
+ * @param isMet  whether the rest has worked again
  * @param hasTheRest  whether what it had left has come again, which is awaited for a short time
  * @internal
  */
@@ -41,25 +42,27 @@ export async function leaveAlone(
     ? siblingsOf(service, services)
     : workingInstancesOf(service, services);
   if (siblings.length === 0) return null;
+  const [away, left] = point.othersAlone === true ? [[service], siblings] : [siblings, [service]];
+  const names = listed(left.map(({ name }) => name));
   const areIdle = (): boolean =>
-    siblings.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
+    away.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
   await poll(FOR_IDLE_SIBLINGS, () => parts.signal.aborted || areIdle());
   const publishesUnasked = [service, ...siblings].some(
     ({ proxies }) => proxies.observer.publishesUnasked,
   );
-  const ends = siblings.map(({ name, proxies }) => {
+  const ends = away.map(({ name, proxies }) => {
     const { process } = proxies.observer;
     if (!publishesUnasked && process.inHand.isEmpty) process.onHarmlessBreak();
-    const detail = ` (to leave the work to ${service.name})`;
+    const detail = ` (to leave the work to ${names})`;
     parts.faults.add({ fault: 'disconnect', on: name, detail }, parts.traffic.lastAcked);
     return proxies.reject();
   });
   return async () => {
-    const what = `${service.name} to work again without the other instances`;
+    const what = `${names} to work again without ${point.othersAlone === true ? service.name : 'the other instances'}`;
     // Before any work, only the other instances may show what it will read.
     const alike = siblings.filter(({ group }) => point.at === 'ready' && group === service.group);
     try {
-      await awaitWork({ what, services: [service, ...alike], isMet }, on);
+      await awaitWork({ what, services: [...left, ...alike], isMet }, on);
       await poll(FOR_THE_REST, () => hasTheRest() || parts.signal.aborted);
     } finally {
       for (const end of ends) end();

@@ -16,6 +16,8 @@ import { RESPONSES } from './responses.js';
 const NAMES = ['service', 'stream', 'consumer', 'subject', 'dependency'] as const;
 const FLAGS = [
   'alone',
+  'othersAlone',
+  'together',
   'amidMessages',
   'sameInstance',
   'dueAtStart',
@@ -76,6 +78,10 @@ export function checkPoint(point: FaultPoint): void {
       'arm',
       'sameInstance needs a kill before the end of a handler, and alone: true',
     );
+  if ([point.alone, point.othersAlone, point.together].filter(Boolean).length > 1)
+    throw ruleError('arm', 'alone, othersAlone and together exclude each other; keep one');
+  if (point.othersAlone === true && FAULTS[fault].hits !== 'process')
+    throw ruleError('arm', "othersAlone needs a kill, or fault: 'sigterm'");
   if (point.dueAtStart === true && !/^(killBefore(Ack|Term|Reply|Publish)|randomKill)$/.test(fault))
     throw ruleError(
       'arm',

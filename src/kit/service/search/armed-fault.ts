@@ -39,6 +39,8 @@ import { LagMeter } from './lag.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
 import { isDurableIn } from './sites.js';
+import { isForTeam } from './team-points.js';
+import { returnOf, withTeam } from './together.js';
 import { Trigger } from './trigger.js';
 import { watchedIn } from './watched.js';
 
@@ -112,8 +114,9 @@ export class ArmedFault {
     this.recovery = new Recovery(
       watchedIn(
         target,
+        point,
         (service) => this.#trigger.isWatched(service),
-        () => (point.alone === true ? (this.#hit?.service ?? null) : null),
+        () => this.#hit?.service ?? null,
       ),
     );
     this.#help = new Help({
@@ -171,7 +174,12 @@ export class ArmedFault {
   /** Why the test has not settled; null: no reason. */
   get busyWith(): string | null {
     if (this.#state === 'injecting') return 'a fault is not over';
-    if (this.#state === 'alone') return `${this.#hit!.service.name} has not worked again`;
+    if (this.#state === 'alone') {
+      const { name } = this.#hit!.service;
+      return this.#point.othersAlone === true
+        ? `no other instance has worked since ${name} started again`
+        : `${name} has not worked again`;
+    }
     const untilMs = this.#target.parts.faults.zeroMs + (this.#expected?.lingerMs ?? 0);
     return !this.isReached && Date.now() < untilMs ? 'the fault has not reached its point' : null;
   }
@@ -249,9 +257,10 @@ export class ArmedFault {
     return this.recovery.idleSteps.some((step) => this.#trigger.isAtSource(step));
   }
 
-  /** When the instance that was hit worked again; null: it did not. A fault without a service hits all. */
+  /** When the instance that was hit worked again; null: it did not. A fault without a service hits all, and some points ask for the work of others. */
   get recoveryMs(): number | null {
-    const own = this.#point.service === undefined ? undefined : this.#hit?.service.name;
+    const isOfAll = this.#point.service === undefined || isForTeam(this.#point);
+    const own = isOfAll ? undefined : this.#hit?.service.name;
     return own === undefined ? this.recovery.recoveryMs : this.recovery.recoveryMsOf(own);
   }
 
@@ -313,7 +322,8 @@ export class ArmedFault {
   /** A fault on a frame takes effect before the first `await`, so before the frame is forwarded. */
   async #inject(hit: Hit): Promise<void> {
     const { service, step, exchange } = hit;
-    const { fault, alone = false, sameInstance = false } = this.#point;
+    const { fault, sameInstance = false, together = false } = this.#point;
+    const alone = this.#point.alone === true || this.#point.othersAlone === true;
     const { recovery } = this;
     const lagMs = this.#lag?.lagMs ?? 0;
     this.#state = 'injecting';
@@ -346,22 +356,26 @@ export class ArmedFault {
       if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help.begin();
       const passing = this.#fault.frame?.passes === true ? step : null;
       this.circumstances.begin(service, passing, fault === 'sigterm');
+      const untilBack = together ? returnOf(on) : null;
       const { endedMs, proof } = await this.#fault
         .inject(on)
         .finally(() => (this.#span.toMs = Date.now()));
       const left = { steps: isLeft ? this.circumstances.inHand : [], endedMs };
       this.#proof = () => {
         const own = withReceiver(proof(), left, on);
-        return { ...own, notTested: [...own.notTested, ...this.#idleWait.unmet] };
+        return withTeam({ ...own, notTested: [...own.notTested, ...this.#idleWait.unmet] }, on);
       };
       if (this.#help.needsRedeliveryFirst)
         await poll(
           FOR_THE_REDELIVERY,
           () => proof().notTested.length === 0 || on.parts.signal.aborted,
         );
+      await untilBack?.();
+      // What the others do while it starts or connects does not show that they can go on afterwards.
+      const backMs = isForTeam(this.#point) ? Date.now() : endedMs;
       if (alone)
-        await this.#recoverAlone(on, endedMs, () => !sameInstance || haveComeAgain(left, on));
-      else this.#end(endedMs);
+        await this.#recoverAlone(on, backMs, () => !sameInstance || haveComeAgain(left, on));
+      else this.#end(backMs);
     } catch (error) {
       const { code, message } = toErrorData(error);
       this.#error = new LockstepError(code, `${fault}: ${message}`);
@@ -382,7 +396,7 @@ export class ArmedFault {
     await shareTheRest(on, () => false);
   }
 
-  /** Requires work of the instance that was hit. */
+  /** Requires work of the instance that was hit, or with `othersAlone` of another. */
   async #recoverAlone(on: Injection, endedMs: number, hasTheRest: () => boolean): Promise<void> {
     const { recovery } = this;
     const fromMs = Date.now();

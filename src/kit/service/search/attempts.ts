@@ -121,7 +121,7 @@ export function lastResort(point: FaultPoint, { miss }: Proof): FaultPoint | nul
 
 /** Work that lockstep cannot hold back, such as the test's own HTTP requests, all follows this point. */
 function beforeAnyWork(point: FaultPoint, { services }: Baseline): FaultPoint {
-  const { fault, service, stream, dependency, server, alone } = point;
+  const { fault, service, stream, dependency, server, alone, together } = point;
   const nth = sumOf(
     services.filter(({ name }) => name === (service ?? name)),
     ({ instances }) => instances,
@@ -129,7 +129,7 @@ function beforeAnyWork(point: FaultPoint, { services }: Baseline): FaultPoint {
   const target = FAULTS[fault].hits === 'leader' ? stream : undefined;
   return {
     fault,
-    ...defined({ service, stream: target, dependency, server, alone }),
+    ...defined({ service, stream: target, dependency, server, alone, together }),
     at: 'ready',
     nth,
   };

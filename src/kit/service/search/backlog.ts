@@ -1,6 +1,6 @@
-/** A fault can harm the messages that wait in a service behind the one in work. Those that a trial holds back never get there. */
+/** A fault can harm the messages that wait in a service behind the one in work, or that it handles beside that. Those that a trial holds back never get there. */
 import { sourceKey } from '../proxy/in-hand.js';
-import { inputsIn } from '../proxy/traffic.js';
+import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultPoint, ServiceFault } from './fault-point.js';
 import { goalsWith, type Goal } from './goal.js';
@@ -9,7 +9,7 @@ import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
 import { groupBy } from './sites.js';
 
-/** For each source whose backlog no goal of the fault meets: the first goal that would meet it without a hold. */
+/** For each backlog and overlap that no goal of the fault meets: the first goal that would meet it without a hold. */
 export function backlogGoals(
   fault: ServiceFault,
   goals: readonly Goal[],
@@ -18,28 +18,48 @@ export function backlogGoals(
   const queued = goals.flatMap((goal) => {
     const point = { fault, ...goal.points[0] };
     const isInHandler = [undefined, 'work'].includes(point.at) && point.exchange === undefined;
-    const next = isInHandler && point.hold === undefined ? nextInQueue(point, baseline) : null;
-    if (next === null) return [];
+    if (!isInHandler || point.hold !== undefined) return [];
     const { hold = baseline.sentByTest } = withHold(point, baseline);
-    return { goal, source: next.source, isMet: goal.path !== undefined || next.number < hold };
+    return inHandWith(point, baseline).map(({ source, number }) => {
+      return { goal, source, isMet: goal.path !== undefined || number < hold };
+    });
   });
   const unmet = [...groupBy(queued, ({ source }) => source).values()]
     .filter((own) => !own.some(({ isMet }) => isMet))
-    .map(([first]) => ({ ...first!.goal, hasOtherHold: true }));
-  return goalsWith({ hold: 0 }, unmet);
+    .map(([first]) => first!.goal);
+  return goalsWith(
+    { hold: 0 },
+    [...new Set(unmet)].map((goal) => ({ ...goal, isRepeat: true })),
+  );
 }
 
-/** The test's message that waited behind that of the point, in the trial without a fault; null: none. */
-function nextInQueue(
+/**
+ * What was in hand with the message of the point in the trial without a fault: the next of its own source,
+ * and the first of each other one. `number` is the last of the test's messages that this takes.
+ */
+function inHandWith(
   point: FaultPoint,
   { services, streams, sends }: Baseline,
-): { source: string; number: number } | null {
+): { source: string; number: number }[] {
   const service = services.find(({ name }) => name === point.service);
   const struck = service && inputAt(point, service, streams);
-  if (struck === undefined) return null;
-  const own = service!.steps.filter((step) => sourceKey(step) === sourceKey(struck));
+  if (struck === undefined) return [];
+  const { name, steps } = service!;
+  const own = steps.filter((step) => sourceKey(step) === sourceKey(struck));
   const [input, end] = own.filter((step) => deliveryKey(step) === deliveryKey(struck));
-  const [next] = end ? inputsIn(own.slice(own.indexOf(input!) + 1, own.indexOf(end))) : [];
-  const number = next && numbersOf(services, sends)(next);
-  return number === undefined ? null : { source: `${service!.name} ${sourceKey(struck)}`, number };
+  if (end === undefined) return [];
+  const numberOf = numbersOf(services, sends);
+  const [next] = inputsIn(own.slice(own.indexOf(input!) + 1, own.indexOf(end)));
+  const overlaps = ({ service: instance, handling, atMs }: TimedStep): boolean =>
+    instance === end.service && atMs > input!.atMs && (handling?.receivedMs ?? Infinity) < end.atMs;
+  const ends = steps.filter((step) => overlaps(step) && sourceKey(step) !== sourceKey(struck));
+  const beside = Array.from(groupBy(ends, sourceKey).values(), ([first]) =>
+    inputsIn(steps).find((step) => deliveryKey(step) === deliveryKey(first!)),
+  );
+  return [next, ...beside].flatMap((other) => {
+    const number = other && numberOf(other);
+    if (number === undefined) return [];
+    const source = `${name} ${sourceKey(struck)} ${sourceKey(other!)}`;
+    return { source, number: Math.max(number, numberOf(input!) ?? 0) };
+  });
 }

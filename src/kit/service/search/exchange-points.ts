@@ -6,6 +6,7 @@ import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
+import { endOf } from './batches.js';
 import { betweenMessages } from './between-messages.js';
 import { fits, indexesOf, shapesOf, unorderedShapes, type Shape } from './exchange-shapes.js';
 import {
@@ -75,6 +76,8 @@ interface Handler extends Pick<Goal, 'path'> {
   readonly all: readonly Handled[];
   readonly usual: readonly Handled[];
   readonly typical: Handled;
+  /** The last one, with its exchanges before its ack. Unset: it has no ack, or is unlike the typical one. */
+  readonly last?: Handled;
 }
 
 /** Only a response shows whether a poll has found something. */
@@ -106,8 +109,18 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
         ),
       ),
     );
-    return [...goals, ...goalsWith({ orderly: true }, closed)];
+    // No work follows the last message, so it shows no recovery.
+    const hasLast = part === 'request' && setting.options.recoverWithin === undefined;
+    return [...(hasLast ? goals.map(withLast) : goals), ...goalsWith({ orderly: true }, closed)];
   };
+}
+
+/** A later write can replace one that a handler has dropped, but nothing replaces that of the last message. */
+function withLast(goal: Goal): Goal {
+  const { points, lastNth } = goal;
+  return lastNth === undefined
+    ? goal
+    : { ...goal, points: [...points, { ...points[0], nth: lastNth }] };
 }
 
 /**
@@ -467,7 +480,16 @@ function handlerOf(
     usual.length >> 1
   ];
   const typical = usual.find(({ own }) => own.length === count)!;
-  return { source: site.where, all, usual, typical };
+  const step = site.steps.at(-1)!;
+  const end = endOf(step, steps);
+  const own = exchangesFor(step, steps, exchanges);
+  const isLikeTypical = end?.kind === 'ack' && own.length === count && step !== typical.step;
+  const last = {
+    nth: site.places.at(-1)!,
+    step,
+    own: own.filter(({ atMs }) => atMs <= (end?.atMs ?? 0)),
+  };
+  return { source: site.where, all, usual, typical, ...(isLikeTypical && { last }) };
 }
 
 /** The same for the message with the most exchanges, if some need more than a typical one. */
@@ -495,7 +517,7 @@ function edgesOf(handler: Handler, polls: boolean): Handler[] {
 
 /** If each message has the same number of exchanges in a fixed order, and nothing comes in between, their places are certain. */
 function handlerGoals(
-  { source, usual, typical: { nth, own }, path }: Handler,
+  { source, usual, typical: { nth, own }, path, last }: Handler,
   polls: boolean,
   where: Where,
 ): Goal[] {
@@ -507,6 +529,8 @@ function handlerGoals(
       );
   const isRegular =
     !polls && unordered === null && usual.every((each) => each.own.length === own.length);
+  // That of an edge, or of the longest message, stands only for itself.
+  const isUsual = usual.length > 1;
   return (unordered ?? shapesOf(own)).map((shape, at) => {
     const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
     const exchange = (isRegular ? at : commonest(places)) + 1;
@@ -514,6 +538,7 @@ function handlerGoals(
       points: [{ ...where, ...source, nth, exchange }],
       ...(!isRegular && { shape }),
       ...(path && { path }),
+      ...(!polls && last?.own[at] !== undefined && isUsual && { lastNth: last.nth }),
       ...(own[at]!.responseBytes === 0 && { isUnanswered: true }),
     };
   });

@@ -114,6 +114,10 @@ export interface FaultPoint {
    * Default false.
    */
   readonly alone?: boolean;
+  /** Of a kill or SIGTERM: disconnects the instance that was hit after its restart, until another has worked. Default false. */
+  readonly othersAlone?: boolean;
+  /** The messages that are held back wait until the instance that was hit has connected and subscribed again. Default false. */
+  readonly together?: boolean;
   /** Of a kill with `alone`: the others are disconnected right after the restart, before an early redelivery. Default false. */
   readonly sameInstance?: boolean;
   /** Of `randomKill`, and of a kill before an ack, a term, a reply or a publish: the service starts again only when its messages are due, as after a long crash. Default false. */

@@ -203,7 +203,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   refusePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
-    points: withEachResponse(atFrames('publish', { tries: 1, toStream: true })),
+    points: withEachResponse(atFrames('publish', { tries: 1, toStream: true, edge: 'last' })),
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
     happens:

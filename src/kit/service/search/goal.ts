@@ -19,12 +19,14 @@ export interface Goal {
   readonly handler?: { readonly of: string; readonly lengthMs: number; readonly isQuick: boolean };
   /** If its messages take several paths, and these points are for an unusual one. */
   readonly path?: Aim;
-  /** It repeats another goal, so that it meets a backlog or newer messages overtake its own. */
-  readonly hasOtherHold?: boolean;
+  /** It repeats another goal with other messages in flight, or with other instances at work. */
+  readonly isRepeat?: boolean;
   /** Of a point at an exchange: what recognises it. */
   readonly shape?: Shape;
   /** The same by its words, whatever came before it. */
   readonly wordedShape?: Shape;
+  /** The count of the last message of its path, if that has this exchange too, before its ack. */
+  readonly lastNth?: number;
   /** Whether that exchange got no response, as a goodbye does. */
   readonly isUnanswered?: boolean;
   /** Whether that exchange belongs to no message, so that another trial may not have it. */

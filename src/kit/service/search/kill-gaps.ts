@@ -12,7 +12,7 @@ export function killGaps(
 ): string[] {
   const kills = results.flatMap(({ trial: { point, outcome }, goal }) => {
     if (point?.fault !== 'randomKill' || outcome !== 'passed') return [];
-    if (goal?.handler === undefined || goal.hasOtherHold === true) return [];
+    if (goal?.handler === undefined || goal.isRepeat === true) return [];
     const delayMs = parsePositiveDuration('delay', point.delay ?? '1ms');
     return { ...goal.handler, key: handlerKey(goal), delayMs };
   });

@@ -59,6 +59,6 @@ export function overtakenGoals(
     .map(({ goal, changes }) => ({
       ...goal,
       points: [{ ...goal.points[0], ...changes }],
-      hasOtherHold: true,
+      isRepeat: true,
     }));
 }

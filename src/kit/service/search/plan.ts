@@ -12,6 +12,7 @@ import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { responseOf } from './responses.js';
 import { groupBy } from './sites.js';
+import { hasSiblings, isForTeam, teamGoals } from './team-points.js';
 
 export interface PlannedTrial {
   readonly point: FaultPoint;
@@ -47,12 +48,14 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
     const planned = [...found, ...queued, ...overtakenGoals(fault, found, baseline)]
       .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
       .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
-    for (const goal of planned) {
+    const ofTeams = options.needsLaterWork ? teamGoals(fault, found, baseline) : [];
+    for (const goal of [...planned, ...ofTeams]) {
       for (const [round, where] of goal.points.entries()) {
         const keepsOrder = goal.path !== undefined && needsNoHold(fault, options);
         const given = { fault, ...where, ...(keepsOrder && { hold: 0 }) };
         const point = given.hold === undefined ? withHold(given, baseline) : given;
-        const isAlone = options.needsLaterWork && hasSiblings(point, baseline);
+        // Another instance would hide that the one that was hit has stopped working.
+        const isAlone = options.needsLaterWork && hasSiblings(point, baseline) && !isForTeam(point);
         rounds.push({
           round: isSlow(fault) || awaitsTimeOut(point) ? Number.MAX_SAFE_INTEGER : round,
           point: isAlone ? { ...point, alone: true } : point,
@@ -117,9 +120,4 @@ function awaitsTimeOut(point: FaultPoint): boolean {
 
 export function isSlow(fault: ServiceFault): boolean {
   return SLOW.includes(FAULTS[fault].hits);
-}
-
-/** Another instance would hide that the one that was hit has stopped working. */
-function hasSiblings({ service }: FaultPoint, { services }: Baseline): boolean {
-  return services.some((each) => each.hasSiblings && each.name === (service ?? each.name));
 }

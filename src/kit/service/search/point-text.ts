@@ -33,6 +33,8 @@ export function pointText(point: FaultPoint): string {
     point.quiet && `quiet for ${point.quiet}`,
     point.amidMessages === true && 'amid messages',
     point.sameInstance === true && 'same instance',
+    point.othersAlone === true && 'others alone',
+    point.together === true && 'together',
     point.dueAtStart === true && 'due at its start',
     point.staysOpen === true && 'open connection',
     point.begins === 'beforeResponse' && 'before the response',

@@ -10,18 +10,20 @@ import { siteText } from './sites.js';
 /**
  * Each point also gets an error in the response, and three long refusals. But a NATS request may rightly get an
  * error as its reply, and outside a handler no unfinished message shows that a service still owes a retry.
+ * So only the others keep their further point, at the last publish, and only for the shortest refusal.
  */
 export function withEachResponse(find: PointFinder): PointFinder {
   return (setting) => {
-    const goals = find(setting);
-    if ('cause' in goals) return goals;
+    const found = find(setting);
+    if ('cause' in found) return found;
+    const goals = found.map((goal) => ({ ...goal, points: goal.points.slice(0, 1) }));
     const long = goals.filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline));
     const followed = goals.filter(({ points }) =>
       isFollowedInHandler(points[0]!, setting.baseline),
     );
     const both = followed.filter((goal) => long.includes(goal));
     return [
-      ...goals,
+      ...goals.map((goal, at) => (long.includes(goal) ? found[at]! : goal)),
       ...goalsWith({ response: 'error' }, goals),
       ...goalsWith(
         { response: 'electionEnds' },

@@ -1,17 +1,19 @@
 /** Says whose work shows the recovery from one fault. */
 import type { Service } from '../service.js';
 import { identityIn } from './consumers.js';
+import type { FaultPoint } from './fault-point.js';
 import { siblingsOf, type FaultTarget } from './injection.js';
 import type { Watched } from './recovery.js';
 
 /**
- * @param alone  the instance for whose work that of its siblings must not stand; null: none
+ * @param hit  the instance that the fault has met; null: none yet
  * @internal
  */
 export function watchedIn(
   target: FaultTarget,
+  { alone = false, othersAlone = false }: FaultPoint,
   isWatched: (service: Service) => boolean,
-  alone: () => Service | null,
+  hit: () => Service | null,
 ): Watched {
   const named = (name: string): Service => target.services.find((each) => each.name === name)!;
   return {
@@ -22,8 +24,10 @@ export function watchedIn(
       return target.services.find((each) => team.includes(each))!.name;
     },
     counts: (name) => {
-      const hit = alone();
-      return hit === null || !siblingsOf(hit, target.services).includes(named(name));
+      const service = hit();
+      if (service === null) return true;
+      if (othersAlone) return name !== service.name;
+      return !alone || !siblingsOf(service, target.services).includes(named(name));
     },
     consumerOf: (step) => identityIn(target.parts.traffic, step),
     isSubscribed: ({ service, consumer }) =>

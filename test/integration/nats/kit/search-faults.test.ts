@@ -119,6 +119,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       checks: 'results',
       says: "response: 'dropped'",
     },
+    { mistake: 'keeps only the latest, and ignores errors', says: 'publish 4' },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
     {
       mistake: 'waits long, and retries for three seconds',
@@ -137,6 +138,12 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'drops on stop', says: 'sigterm (mistakes, JOBS, work ' },
     { mistake: 'drops on stop in its second quarter', says: LOST },
     { mistake: 'hangs when idle', says: 'idle 2' },
+    {
+      mistake: 'stops all instances',
+      instances: 2,
+      stall: 'no other instance has worked',
+      says: 'othersAlone: true',
+    },
     { mistake: 'closes what it has not opened', says: 'test 1, quiet for 1000ms' },
   ],
   randomKill: [
@@ -170,6 +177,13 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       partitionFor: '300ms',
       stall: 'has not worked again',
       says: 'alone: true',
+    },
+    {
+      mistake: 'leaves its group at a reconnect',
+      instances: 2,
+      sends: 'requests',
+      partitionFor: '300ms',
+      says: LOST,
     },
   ],
   serverRestart: [

@@ -120,7 +120,8 @@ function consumerText(consumer: ListedConsumer): string {
 }
 
 async function consumersOf({ service, parts }: Injection): Promise<ListedConsumer[]> {
-  const all = await parts.client.requestWithRetries(listConsumers);
+  // Its shutdown may have begun.
+  const all = await parts.client.requestWithRetries((admin) => listConsumers(admin, true));
   return all.filter(({ stream, name }) => service.proxies.observer.reads(stream, name));
 }
 

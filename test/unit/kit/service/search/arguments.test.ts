@@ -14,6 +14,8 @@ it.each([{ fault: 'randomKill' }, { hold: undefined }, { amidMessages: 'yes' }])
 it.each([
   ['sameInstance', { fault: 'randomKill', alone: true }, { fault: 'randomKill' }],
   ['sameInstance', { fault: 'killBeforeAck', alone: true }, { fault: 'killAfterAck', alone: true }],
+  ['othersAlone', { fault: 'sigterm' }, { fault: 'loseAck' }],
+  ['together', { fault: 'partition' }, { fault: 'partition', alone: true }],
   ['dueAtStart', { fault: 'randomKill' }, { fault: 'killAfterAck' }],
   ['orderly', { fault: 'loseDependencyResponse' }, { fault: 'dependencyOutage' }],
   ['idleClose', { fault: 'dependencyOutage', at: 'idle' }, { fault: 'dependencyOutage' }],

@@ -126,6 +126,18 @@ it.each([1, 8])('message %i gets a point if only the size of its request differs
   expect(goals.map(({ points: [point] }) => point!.nth)).toEqual([2, nth]);
 });
 
+it.each([
+  ['before its ack', 1, {}, [2, 8]],
+  ['after its ack', 95, {}, [2]],
+  ['before its ack, with recoverWithin', 1, { recoverWithin: '5s' }, [2]],
+])('the last message loses a request that comes %s', (_, afterMs, options, nths) => {
+  const baseline = baselineOf(
+    onConnection(MESSAGES.map(({ beganMs }) => [beganMs + afterMs, 50, 1])),
+  );
+  const [goal] = atResetsAndCloses('request')({ baseline, options, prng: createPrng(1) }) as Goal[];
+  expect(goal!.points.map(({ nth }) => nth)).toEqual(nths);
+});
+
 it('a poll outside the handlers gets an orderly close too', () => {
   const prng = createPrng(1);
   const setting = { baseline: baselineOf(trialOf([50], 450, prng)), options: {}, prng };

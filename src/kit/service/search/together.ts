@@ -1,0 +1,53 @@
+/** The trials in which other instances work too. They would finish all work before the one that was hit is back. */
+import { passes, poll } from '../../../io/waits.js';
+import { INBOX } from '../proxy/client-observer.js';
+import type { Service } from '../service.js';
+import { FAULTS } from './faults.js';
+import type { Injection, Proof } from './injection.js';
+import { isForTeam } from './team-points.js';
+
+const FOR_A_CONNECTION = { withinMs: 30_000, everyMs: 10 };
+/** It may have dropped a subscription for good, and the trials with `alone` judge that. */
+const FOR_ITS_SUBSCRIPTIONS = { withinMs: 3_000, everyMs: 10 };
+/** A subscription has to reach the other servers. */
+const SPREADS_WITHIN_MS = 200;
+
+/**
+ * Call it before the fault. Returns a wait for the return of the instance.
+ *
+ * @internal
+ */
+export function returnOf({ service, parts: { signal } }: Injection): () => Promise<void> {
+  const before = subscriptionsOf(service);
+  return async () => {
+    await poll(FOR_A_CONNECTION, () => signal.aborted || service.server() !== null);
+    await poll(FOR_ITS_SUBSCRIPTIONS, () => signal.aborted || subscriptionsOf(service) >= before);
+    await passes(SPREADS_WITHIN_MS, signal);
+  };
+}
+
+/**
+ * Names what a point for several instances has not met.
+ *
+ * @internal
+ */
+export function withTeam(proof: Proof, { point, service, recovery }: Injection): Proof {
+  if (!isForTeam(point) || proof.miss !== null) return proof;
+  const { group } = service;
+  const situation =
+    point.together === true
+      ? `work of all instances of ${group} together after ${FAULTS[point.fault].hits === 'network' ? 'a partition' : 'a reconnect'}`
+      : `work of the other instances of ${group} after ${point.fault === 'sigterm' ? 'a stop' : 'a kill'}`;
+  const isMet =
+    recovery.workedMs !== null && (point.together !== true || service.server() !== null);
+  return isMet
+    ? { ...proof, tested: [...(proof.tested ?? []), situation] }
+    : { ...proof, notTested: [...proof.notTested, situation] };
+}
+
+function subscriptionsOf({ proxies }: Service): number {
+  return proxies.observer.connections
+    .filter(({ isEnded }) => !isEnded)
+    .flatMap(({ subscriptions }) => [...subscriptions.values()])
+    .filter((subject) => !subject.startsWith(INBOX)).length;
+}
