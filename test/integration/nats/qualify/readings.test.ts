@@ -85,7 +85,7 @@ onServers('the readings of a stream', () => {
       faults: [{ partition: 'isolate:leader', at: '100ms', for: '2s' }],
     });
     const ofCalls = (calls: typeof publish.mock.calls): number =>
-      new Set(calls.flatMap(([, , connection]) => connection?.getServer() ?? [])).size;
+      new Set(calls.flatMap(([, , route]) => route?.connection?.getServer() ?? [])).size;
     const { calls } = publish.mock;
     const sizes = [calls.slice(0, -360), calls.slice(-300)].map(ofCalls);
     expect([summary.verdict, ...sizes]).toEqual(['held', 3, 3]);
@@ -110,10 +110,10 @@ onServers('the readings of a stream', () => {
       this: Publisher,
       subject,
       size,
-      way,
+      route,
     ) {
-      const isLost = way?.info?.server_name === 'n2' && subject.includes('once');
-      return publish.call(this, isLost ? 'nowhere' : subject, size, way);
+      const isLost = route?.connection?.info?.server_name === 'n2' && subject.includes('once');
+      return publish.call(this, isLost ? 'nowhere' : subject, size, route);
     });
     const streams = [{ config: { name: 'S', subjects: ['s.*'] } }];
     const { summary } = await runHarmed({ streams, expect: { stallAtMost: '5s' } });
