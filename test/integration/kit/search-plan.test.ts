@@ -1404,6 +1404,14 @@ describe('the result', () => {
     expect(coverage.notTested).toContain('killBeforeTerm (term 3), which was not reached');
   });
 
+  it('names the other instances, if a kill before any work had to stand in for their trial', () => {
+    const coverage = new Coverage(baselineOf(slow), null, { ...optionsOf('sigterm'), ignore: [] });
+    const trial = { point: { fault: 'sigterm', at: 'ready' }, outcome: 'passed' } as Trial;
+    const run = { trial, proof: proved(''), failure: null, baseline: null };
+    coverage.add(run, { points: [{ service: 'shop', at: 'work', othersAlone: true }] });
+    expect(coverage.notTested).toContain('work of the other instances of shop after a stop');
+  });
+
   it('does not take the one kill that meets a backlog for all kills of its handler', () => {
     const baseline = baselineOf(work([400, 330], 'serial'));
     const options = optionsOf('randomKill');

@@ -40,6 +40,7 @@ import { relaysLeftOut } from './relay-points.js';
 import type { OmittedFault, Trial } from './report.js';
 import { requestsLeftOut } from './request-points.js';
 import { groupBy, siteText } from './sites.js';
+import { teamSituation } from './team-points.js';
 import type { TrialRun } from './trial.js';
 import { sourcesLeftOut } from './work-points.js';
 
@@ -351,6 +352,8 @@ export class Coverage {
       const planned = goal?.points[0];
       if (planned === undefined || outcome !== 'passed') return [];
       const { fault, at, subject, consumer, nth } = point!;
+      if (planned.othersAlone === true && point!.othersAlone !== true)
+        return teamSituation({ fault, ...planned }, planned.service!);
       if (at === 'ready' && planned.at !== 'ready')
         return `new work after ${fault} in the middle of work`;
       // The message of a rare path may not have come, so that the first one took its place.

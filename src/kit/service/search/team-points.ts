@@ -28,3 +28,10 @@ export function hasSiblings({ service }: FaultPoint, { services }: Baseline): bo
 export function isForTeam({ othersAlone, together }: FaultPoint): boolean {
   return othersAlone === true || together === true;
 }
+
+/** What a point for several instances of `group` tests. */
+export function teamSituation({ fault, together }: FaultPoint, group: string): string {
+  return together === true
+    ? `work of all instances of ${group} together after ${FAULTS[fault].hits === 'network' ? 'a partition' : 'a reconnect'}`
+    : `work of the other instances of ${group} after ${fault === 'sigterm' ? 'a stop' : 'a kill'}`;
+}

@@ -2,9 +2,8 @@
 import { passes, poll } from '../../../io/waits.js';
 import { INBOX } from '../proxy/client-observer.js';
 import type { Service } from '../service.js';
-import { FAULTS } from './faults.js';
 import type { Injection, Proof } from './injection.js';
-import { isForTeam } from './team-points.js';
+import { isForTeam, teamSituation } from './team-points.js';
 
 const FOR_A_CONNECTION = { withinMs: 30_000, everyMs: 10 };
 /** It may have dropped a subscription for good, and the trials with `alone` judge that. */
@@ -33,11 +32,7 @@ export function returnOf({ service, parts: { signal } }: Injection): () => Promi
  */
 export function withTeam(proof: Proof, { point, service, recovery }: Injection): Proof {
   if (!isForTeam(point) || proof.miss !== null) return proof;
-  const { group } = service;
-  const situation =
-    point.together === true
-      ? `work of all instances of ${group} together after ${FAULTS[point.fault].hits === 'network' ? 'a partition' : 'a reconnect'}`
-      : `work of the other instances of ${group} after ${point.fault === 'sigterm' ? 'a stop' : 'a kill'}`;
+  const situation = teamSituation(point, service.group);
   const isMet =
     recovery.workedMs !== null && (point.together !== true || service.server() !== null);
   return isMet
