@@ -76,8 +76,8 @@ interface Handler extends Pick<Goal, 'path'> {
   readonly all: readonly Handled[];
   readonly usual: readonly Handled[];
   readonly typical: Handled;
-  /** The last one, with its exchanges before its ack. Unset: it has no ack, or is unlike the typical one. */
-  readonly last?: Handled;
+  /** The last one, with its exchanges before its ack. Null: it has no ack, or is unlike the typical one. */
+  readonly last: Handled | null;
 }
 
 /** Only a response shows whether a poll has found something. */
@@ -489,7 +489,7 @@ function handlerOf(
     step,
     own: own.filter(({ atMs }) => atMs <= (end?.atMs ?? 0)),
   };
-  return { source: site.where, all, usual, typical, ...(isLikeTypical && { last }) };
+  return { source: site.where, all, usual, typical, last: isLikeTypical ? last : null };
 }
 
 /** The same for the message with the most exchanges, if some need more than a typical one. */
@@ -497,9 +497,7 @@ function longestOf(handler: Handler): Handler[] {
   const longest = handler.usual.reduce((one, other) =>
     other.own.length > one.own.length ? other : one,
   );
-  return longest.own.length > handler.typical.own.length
-    ? [{ ...handler, typical: longest, usual: [longest] }]
-    : [];
+  return longest.own.length > handler.typical.own.length ? [onlyFor(longest, handler)] : [];
 }
 
 /** The same for its first and its last message, if they need other exchanges than a typical one. Polls make the last look so by chance. */
@@ -512,7 +510,11 @@ function edgesOf(handler: Handler, polls: boolean): Handler[] {
     each.own.length === typical.own.length && steady.every((exchange) => has(each, exchange));
   return [...new Set([all[0]!, ...(polls ? [] : all.slice(-1))])]
     .filter((each) => !isTypical(each))
-    .map((each) => ({ ...handler, typical: each, usual: [each] }));
+    .map((each) => onlyFor(each, handler));
+}
+
+function onlyFor(message: Handled, handler: Handler): Handler {
+  return { ...handler, typical: message, usual: [message], last: null };
 }
 
 /** If each message has the same number of exchanges in a fixed order, and nothing comes in between, their places are certain. */
@@ -529,8 +531,6 @@ function handlerGoals(
       );
   const isRegular =
     !polls && unordered === null && usual.every((each) => each.own.length === own.length);
-  // That of an edge, or of the longest message, stands only for itself.
-  const isUsual = usual.length > 1;
   return (unordered ?? shapesOf(own)).map((shape, at) => {
     const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
     const exchange = (isRegular ? at : commonest(places)) + 1;
@@ -538,7 +538,7 @@ function handlerGoals(
       points: [{ ...where, ...source, nth, exchange }],
       ...(!isRegular && { shape }),
       ...(path && { path }),
-      ...(!polls && last?.own[at] !== undefined && isUsual && { lastNth: last.nth }),
+      ...(!polls && last?.own[at] !== undefined && { lastNth: last.nth }),
       ...(own[at]!.responseBytes === 0 && { isUnanswered: true }),
     };
   });

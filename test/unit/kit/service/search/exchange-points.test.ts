@@ -138,6 +138,18 @@ it.each([
   expect(goal!.points.map(({ nth }) => nth)).toEqual(nths);
 });
 
+it.each([2, 3, 4])('the last of %i messages loses its request once', (count) => {
+  const messages = MESSAGES.slice(0, count);
+  const whole = baselineOf(onConnection(messages.map(({ beganMs }) => [beganMs + 1, 50, 1])));
+  const baseline = { ...whole, services: [{ ...whole.services[0]!, steps: stepsOf(messages) }] };
+  const [goal] = atResetsAndCloses('request')({
+    baseline,
+    options: {},
+    prng: createPrng(1),
+  }) as Goal[];
+  expect(goal!.points.filter(({ nth }) => nth === count)).toHaveLength(1);
+});
+
 it('a poll outside the handlers gets an orderly close too', () => {
   const prng = createPrng(1);
   const setting = { baseline: baselineOf(trialOf([50], 450, prng)), options: {}, prng };
