@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../../src/base/prng.js';
-import type { TimedStep } from '../../../src/kit/service/proxy/traffic.js';
+import { HTTP, type TimedStep } from '../../../src/kit/service/proxy/traffic.js';
 import { attemptsAt, lastResort } from '../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../src/kit/service/search/baseline.js';
 import {
@@ -590,26 +590,36 @@ it.each([
   ]);
 });
 
-it('an instance with siblings has to work again after every fault, and once so have the others', () => {
-  const baseline = baselineOf(
-    work([20, 20], 'serial', () => 0),
-    { hasSiblings: true },
-  );
-  const points = pointsOf(
-    baseline,
-    'killBeforeAck',
-    'killAfterAck',
-    'randomKill',
-    'partition',
-    'serverRestart',
-  );
-  const others = points.filter(({ alone }) => alone !== true);
-  expect(others.map(({ fault, othersAlone, together }) => [fault, othersAlone, together])).toEqual([
-    ['killBeforeAck', true, undefined],
-    ['killAfterAck', true, undefined],
-    ['randomKill', true, undefined],
-    ['partition', undefined, true],
-  ]);
+describe('an instance with siblings has to work again after every fault', () => {
+  const messages = work([20, 20], 'serial', () => 0);
+  const ofOne = stepsOf(messages);
+  const shared = ofOne.map((step) => (step.seq! % 2 ? step : { ...step, service: 'shop-2' }));
+  const request = { service: 'shop', kind: 'request', label: 'a', subject: 'ask', atMs: 9_000 };
+  const withRequests = (subscription: string, ...services: string[]): TimedStep[] => [
+    ...shared,
+    ...services.map((service) => ({ ...request, subscription, service }) as TimedStep),
+  ];
+  const faults = ['killBeforeAck', 'killAfterAck', 'randomKill', 'partition'] as const;
+  const ALL = faults.map((fault) => [fault, fault === 'partition' ? 'together' : 'othersAlone']);
+
+  it.each([
+    ['share the messages', shared, {}, ALL],
+    ['also share the requests', withRequests('ask', 'shop', 'shop-2'), {}, ALL],
+    ['leave all messages to one', ofOne, {}, ALL.slice(-1)],
+    ['leave the requests to one', withRequests('ask', 'shop'), {}, ALL.slice(-1)],
+    ['have a port each', withRequests(HTTP, 'shop', 'shop-2'), {}, ALL.slice(-1)],
+    ['have to recover in time', shared, { recoverWithin: '5s' }, []],
+  ])('and what the others have to do, if they %s', (_, steps, arm, expected) => {
+    const baseline = baselineOf(messages, { hasSiblings: true, steps });
+    const { trials } = planSearch(baseline, { ...optionsOf(...faults, 'serverRestart'), arm });
+    const others = trials.map(({ point }) => point).filter(({ alone }) => alone !== true);
+    expect(
+      others.map((point) => [
+        point.fault,
+        (['othersAlone', 'together'] as const).find((flag) => point[flag]),
+      ]),
+    ).toEqual(expected);
+  });
 });
 
 it.each([
@@ -1404,13 +1414,33 @@ describe('the result', () => {
     expect(coverage.notTested).toContain('killBeforeTerm (term 3), which was not reached');
   });
 
-  it('names the other instances, if a kill before any work had to stand in for their trial', () => {
-    const coverage = new Coverage(baselineOf(slow), null, { ...optionsOf('sigterm'), ignore: [] });
-    const trial = { point: { fault: 'sigterm', at: 'ready' }, outcome: 'passed' } as Trial;
-    const run = { trial, proof: proved(''), failure: null, baseline: null };
-    coverage.add(run, { points: [{ service: 'shop', at: 'work', othersAlone: true }] });
-    expect(coverage.notTested).toContain('work of the other instances of shop after a stop');
+  it.each([[[1, 3]], [[2, 3]]])('names the last of the points %j, if that was missed', (nths) => {
+    const coverage = new Coverage(baselineOf(slow), null, {
+      ...optionsOf('killAfterAck'),
+      ignore: [],
+    });
+    const goal = { points: nths.map((nth) => ({ nth })) };
+    for (const nth of [...nths, 1]) {
+      const proof = nth === 3 ? missed('unreached', '') : proved('');
+      const outcome = nth === 3 ? 'undecided' : 'passed';
+      const trial = { point: { fault: 'killAfterAck', nth }, outcome } as Trial;
+      coverage.add({ trial, proof, failure: null, baseline: null }, goal);
+    }
+    expect(coverage.notTested.filter((each) => each.includes('not reached'))).toEqual([
+      'killAfterAck (ack 3), which was not reached',
+    ]);
   });
+
+  it.each([true, false])(
+    'names the other instances unless a trial has tested them: %s',
+    (isTested) => {
+      const situation = 'work of the other instances of shop after a kill';
+      const baseline = baselineOf(slow, { hasSiblings: true });
+      const proof = { ...proved(''), tested: isTested ? [situation] : [] };
+      const { last } = resultOf(baseline, optionsOf('killAfterAck'), () => proof);
+      expect(last!.includes(situation)).toBe(!isTested);
+    },
+  );
 
   it('does not take the one kill that meets a backlog for all kills of its handler', () => {
     const baseline = baselineOf(work([400, 330], 'serial'));

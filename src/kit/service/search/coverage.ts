@@ -29,7 +29,7 @@ import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import type { FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
-import { QUICK_MS, type Goal } from './goal.js';
+import { QUICK_MS, type Goal, type Point } from './goal.js';
 import type { Miss } from './injection.js';
 import { killGaps } from './kill-gaps.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
@@ -173,6 +173,7 @@ export class Coverage {
       ...shortWindows(this.#baseline),
       ...excusesOf(this.#unproved.filter(isExcused), this.#proved),
       ...this.#situations(),
+      ...this.#teamsLeftOut(),
       ...this.#withoutNotice(),
       ...this.#withoutLaterWork(),
       ...this.#kindsWithoutLaterWork(),
@@ -226,6 +227,16 @@ export class Coverage {
     const tested = this.#tested;
     return this.#results
       .flatMap(({ proof }) => proof?.notTested ?? [])
+      .filter((each) => !tested.has(each));
+  }
+
+  /** In the trials with `alone`, only the instance that was hit has to work. */
+  #teamsLeftOut(): string[] {
+    const tested = this.#tested;
+    return this.#passed
+      .flatMap(({ fault, service, alone }) =>
+        alone === true && service !== undefined ? (teamSituation(fault, service) ?? []) : [],
+      )
       .filter((each) => !tested.has(each));
   }
 
@@ -352,13 +363,12 @@ export class Coverage {
       const planned = goal?.points[0];
       if (planned === undefined || outcome !== 'passed') return [];
       const { fault, at, subject, consumer, nth } = point!;
-      if (planned.othersAlone === true && point!.othersAlone !== true)
-        return teamSituation({ fault, ...planned }, planned.service!);
       if (at === 'ready' && planned.at !== 'ready')
         return `new work after ${fault} in the middle of work`;
       // The message of a rare path may not have come, so that the first one took its place.
-      if (!isOutage(fault) && nth === 1 && goal!.points.every((each) => (each.nth ?? 1) > 1))
-        return `${pointText({ fault, ...planned })}, which was not reached`;
+      const replaced = !isOutage(fault) && nth === 1 ? this.#replacedIn(goal!) : undefined;
+      if (replaced !== undefined)
+        return `${pointText({ fault, ...replaced })}, which was not reached`;
       const isWider = goal!.points.every(
         (each) => each.subject !== subject || each.consumer !== consumer,
       );
@@ -366,6 +376,18 @@ export class Coverage {
         ? `some points at ${siteText(planned)} (it came too late for them, or under another name)`
         : [];
     });
+  }
+
+  /** The point for which a trial at the first message stands; undefined: that trial was planned. */
+  #replacedIn(goal: Goal): Point | undefined {
+    const later = goal.points.filter(({ nth = 1 }) => nth > 1);
+    const unreached = later.find(({ nth }) => {
+      const own = this.#results.filter(
+        (each) => each.goal === goal && each.trial.point!.nth === nth,
+      );
+      return own.length > 0 && own.every(({ proof }) => proof?.miss === 'unreached');
+    });
+    return unreached ?? (later.length === goal.points.length ? later[0] : undefined);
   }
 
   /** Messages can come in another order in each trial, so the count of a point may lead to one of another path. */

@@ -40,6 +40,8 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   const setting = { baseline, options: options.arm, prng: createPrng(options.seed) };
   const rounds: (PlannedTrial & { readonly round: number })[] = [];
   const omitted: OmittedFault[] = [];
+  // The others may finish all work while the instance that was hit is away, which leaves nothing to time.
+  const hasTeamGoals = options.needsLaterWork && options.arm.recoverWithin === undefined;
   for (const fault of options.faults) {
     const goals = FAULTS[fault].points(setting);
     if ('cause' in goals) omitted.push({ fault, ...goals });
@@ -48,7 +50,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
     const planned = [...found, ...queued, ...overtakenGoals(fault, found, baseline)]
       .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
       .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
-    const ofTeams = options.needsLaterWork ? teamGoals(fault, found, baseline) : [];
+    const ofTeams = hasTeamGoals ? teamGoals(fault, found, baseline) : [];
     for (const goal of [...planned, ...ofTeams]) {
       for (const [round, where] of goal.points.entries()) {
         const keepsOrder = goal.path !== undefined && needsNoHold(fault, options);

@@ -1,18 +1,22 @@
 /** Most trials leave the later work to the instance that was hit. But a fault can also harm the others, or how all share their work. */
+import { sourceKey } from '../proxy/in-hand.js';
+import { HTTP, inputsIn } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutsideHandlers } from './faults.js';
-import type { Goal } from './goal.js';
+import type { Goal, Point } from './goal.js';
+import { inputAt } from './holds.js';
 import { groupBy } from './sites.js';
 
 /** For each service with siblings, one more goal at the first ordinary point of a fault that ends a process or a connection. */
 export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline: Baseline): Goal[] {
-  const { hits, disconnects = false } = FAULTS[fault];
-  if (hits !== 'process' && hits !== 'network' && !disconnects) return [];
-  const fields = hits === 'process' ? { othersAlone: true } : { together: true };
+  const fields = teamFieldsOf(fault);
+  if (fields === null) return [];
   const ordinary = goals.filter(({ points: [where], path }) => {
     const point = { fault, ...where };
-    return path === undefined && !isOutsideHandlers(point) && hasSiblings(point, baseline);
+    if (path !== undefined || isOutsideHandlers(point) || !hasSiblings(point, baseline))
+      return false;
+    return fields.othersAlone !== true || canOthersTakeOver(point, baseline);
   });
   return Array.from(groupBy(ordinary, ({ points }) => points[0]!.service ?? '').values(), (own) => {
     const goal = own[0]!;
@@ -29,9 +33,33 @@ export function isForTeam({ othersAlone, together }: FaultPoint): boolean {
   return othersAlone === true || together === true;
 }
 
-/** What a point for several instances of `group` tests. */
-export function teamSituation({ fault, together }: FaultPoint, group: string): string {
-  return together === true
+/** What the further goal of this fault tests for the instances of `group`; null: it has none. */
+export function teamSituation(fault: ServiceFault, group: string): string | null {
+  const fields = teamFieldsOf(fault);
+  if (fields === null) return null;
+  return fields.together === true
     ? `work of all instances of ${group} together after ${FAULTS[fault].hits === 'network' ? 'a partition' : 'a reconnect'}`
     : `work of the other instances of ${group} after ${fault === 'sigterm' ? 'a stop' : 'a kill'}`;
+}
+
+function teamFieldsOf(fault: ServiceFault): Point | null {
+  const { hits, disconnects = false } = FAULTS[fault];
+  if (hits === 'process') return { othersAlone: true };
+  return hits === 'network' || disconnects ? { together: true } : null;
+}
+
+/**
+ * Whether several instances took the work of the point in the trial without a fault, and no request is for only one of
+ * them. The test would wait for the reply of one that is disconnected, and send nothing else.
+ */
+function canOthersTakeOver(point: FaultPoint, { services, streams }: Baseline): boolean {
+  const service = services.find(({ name }) => name === point.service);
+  const struck = service && inputAt(point, service, streams);
+  if (struck === undefined) return false;
+  return [...groupBy(inputsIn(service!.steps), sourceKey)].every(([key, steps]) => {
+    const { kind, subscription } = steps[0]!;
+    if (subscription === HTTP) return false;
+    const isShared = new Set(steps.map((step) => step.service)).size > 1;
+    return isShared || (kind !== 'request' && key !== sourceKey(struck));
+  });
 }

@@ -31,10 +31,12 @@ export function returnOf({ service, parts: { signal } }: Injection): () => Promi
  * @internal
  */
 export function withTeam(proof: Proof, { point, service, recovery }: Injection): Proof {
-  if (!isForTeam(point) || proof.miss !== null) return proof;
-  const situation = teamSituation(point, service.group);
+  const situation = isForTeam(point) ? teamSituation(point.fault, service.group) : null;
+  if (situation === null || proof.miss !== null) return proof;
   const isMet =
-    recovery.workedMs !== null && (point.together !== true || service.server() !== null);
+    point.together === true
+      ? recovery.recoveryMsOf(service.name) !== null
+      : recovery.workedMs !== null;
   return isMet
     ? { ...proof, tested: [...(proof.tested ?? []), situation] }
     : { ...proof, notTested: [...proof.notTested, situation] };
