@@ -1,4 +1,4 @@
-/** The trials in which other instances work too. They would finish all work before the one that was hit is back. */
+/** Runs and proves the trials in which other instances work too. Without a wait, they finish before the one that was hit is back. */
 import { passes, poll } from '../../../io/waits.js';
 import { INBOX } from '../proxy/client-observer.js';
 import type { Service } from '../service.js';
@@ -6,7 +6,7 @@ import type { Injection, Proof } from './injection.js';
 import { isForTeam, teamSituation } from './team-points.js';
 
 const FOR_A_CONNECTION = { withinMs: 30_000, everyMs: 10 };
-/** It may have dropped a subscription for good, and the trials with `alone` judge that. */
+/** Short, because a subscription may never come back. The trials with `alone` find that bug. */
 const FOR_ITS_SUBSCRIPTIONS = { withinMs: 3_000, everyMs: 10 };
 /** A subscription has to reach the other servers. */
 const SPREADS_WITHIN_MS = 200;
