@@ -282,6 +282,15 @@ export class Service implements AsyncDisposable {
     this.#recordFault('disconnect');
   }
 
+  /**
+   * Whether it has a port of `nats.http()`.
+   *
+   * @internal
+   */
+  get hasPort(): boolean {
+    return this.#wiring.hasPort();
+  }
+
   /** The server to which the service is connected; null: none. */
   server(): string | null {
     return this.proxies.connected[0] ?? null;

@@ -606,8 +606,8 @@ describe('an instance with siblings has to work again after every fault', () => 
     ['share the messages', shared, {}, ALL],
     ['also share the requests', withRequests('ask', 'shop', 'shop-2'), {}, ALL],
     ['leave all messages to one', ofOne, {}, ALL.slice(-1)],
-    ['leave the requests to one', withRequests('ask', 'shop'), {}, ALL.slice(-1)],
-    ['have a port each', withRequests(HTTP, 'shop', 'shop-2'), {}, ALL.slice(-1)],
+    ['leave the requests to one', withRequests('ask', 'shop'), {}, ALL],
+    ['also have a port each', withRequests(HTTP, 'shop', 'shop-2'), {}, ALL],
     ['have to recover in time', shared, { recoverWithin: '5s' }, []],
   ])('and what the others have to do, if they %s', (_, steps, arm, expected) => {
     const baseline = baselineOf(messages, { hasSiblings: true, steps });

@@ -26,6 +26,7 @@ export interface Wiring {
    * dependency that the text names, and makes it the owner of each HTTP port.
    */
   readonly rewrite: (text: string) => string;
+  readonly hasPort: () => boolean;
   /** One of its HTTP ports on which nothing listens; null: none. */
   readonly closedPort: () => Promise<number | null>;
 }
@@ -98,7 +99,7 @@ export class Outside implements AsyncDisposable {
           return port;
       return null;
     };
-    return { rewrite, closedPort };
+    return { rewrite, hasPort: () => doors > 0, closedPort };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

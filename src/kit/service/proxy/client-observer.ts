@@ -17,6 +17,7 @@ import {
   type Delivery,
   type MessageFrame,
 } from './protocol.js';
+import type { SharedWork } from './shared-work.js';
 import {
   createsConsumer,
   endsBatch,
@@ -64,6 +65,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #pulled = new Map<string, true>();
   /** The subject of each queue group that it has joined. */
   readonly #queues = new Map<string, string>();
+  /** Those to which it has ever subscribed, except its own inboxes. */
+  readonly #subjects = new Map<string, true>();
   /** The subscriptions through which it has got work. */
   readonly #used = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
@@ -74,6 +77,8 @@ export class ClientObserver implements ConnectionObserver {
   #process: ClientProcess;
   #refusal: Refusal = { fits: () => false, untilMs: 0 };
   #refused = 0;
+  /** The work for which its new connections cannot ask; null: none. */
+  #left: SharedWork | null = null;
   #hasConnected = false;
   #refusedLogin: Refused | null = null;
   #mostConnections = 0;
@@ -141,6 +146,26 @@ export class ClientObserver implements ConnectionObserver {
     return this.#pulled.has(`${stream}.${consumer}`);
   }
 
+  hasSubscribed(subject: string): boolean {
+    return this.#subjects.has(subject);
+  }
+
+  /** Whether requests may come to it that the others would not get. The framework of NATS services has a subject for each instance. */
+  listensBeside(work: SharedWork): boolean {
+    const isOwn = (subject: string): boolean =>
+      !subject.startsWith('$SRV.') && !this.#feeds.has(subject) && !work.comesOn(subject);
+    return !work.isUnknown && [...this.#subjects.keys()].some(isOwn);
+  }
+
+  /** Its new connections ask for that work only when the returned function is called. */
+  leave(work: SharedWork): () => void {
+    this.#left = work;
+    return () => {
+      this.#left = null;
+      for (const connection of this.#connections) connection.release();
+    };
+  }
+
   /** Whether it has ever pulled or joined a queue group. */
   get canShareWork(): boolean {
     return this.#pulled.size + this.#queues.size > 0;
@@ -184,6 +209,8 @@ export class ClientObserver implements ConnectionObserver {
   onOpen(connection: Connection): void {
     this.#process.onConnected(this.#connections.size > 0);
     this.#hasConnected = true;
+    const left = this.#left;
+    if (left !== null) connection.withhold((frame) => left.isAskedBy(frame));
     this.#connections.add(connection);
     this.#mostConnections = Math.max(this.#mostConnections, this.#connections.size);
   }
@@ -192,8 +219,9 @@ export class ClientObserver implements ConnectionObserver {
     this.#connections.delete(connection);
   }
 
-  onQueueGroup(subject: string, group: string): void {
-    setBounded(this.#queues, `${subject} ${group}`, subject);
+  onSubscribe(subject: string, group: string | null): void {
+    if (group !== null) setBounded(this.#queues, `${subject} ${group}`, subject);
+    if (group !== null || !subject.startsWith(INBOX)) setBounded(this.#subjects, subject, true);
   }
 
   onSecret(secret: string): void {

@@ -6,13 +6,14 @@ import { matches } from '../../../verify/selection.js';
 import { admit, secretsIn, type User } from './admission.js';
 import { DelayLine } from './delay-line.js';
 import { FrameReader, type ControlFrame, type Frame, type MessageFrame } from './protocol.js';
+import { Withheld } from './withheld.js';
 
 export type Refused = 'credentials' | 'certificate';
 
 export interface ConnectionObserver {
   /** Returns whether the message passes. */
   onMessage(frame: MessageFrame, connection: Connection): boolean;
-  onQueueGroup(subject: string, group: string): void;
+  onSubscribe(subject: string, group: string | null): void;
   onSecret(secret: string): void;
   onLoginRefused(what: Refused): void;
   /** The connection cannot be read, because the proxy does not terminate its TLS. */
@@ -37,6 +38,7 @@ export class Connection implements Tap {
   readonly #sent = new FrameReader();
   /** The latest INFO of its server; null: none has come, or the connection cannot be read. */
   #info: string | null = null;
+  #withheld: Withheld | null = null;
   #hasNotice = false;
   /** Before that, a client takes no further INFO. */
   #hasShakenHands = false;
@@ -118,10 +120,26 @@ export class Connection implements Tap {
     return true;
   }
 
+  /** Until `release`, the client's frames that fit do not reach the server. */
+  withhold(fits: (frame: Frame) => boolean): void {
+    this.#withheld = new Withheld(fits);
+  }
+
+  release(): void {
+    const bytes = this.#withheld?.bytes;
+    this.#withheld = null;
+    if (bytes?.length && this.#isOpen && !this.there.writableEnded) this.there.push(bytes);
+  }
+
   #forward(frames: readonly Frame[], to: Transform): void {
-    const passing = frames.flatMap((frame) => this.#inspect(frame) ?? []);
+    const withheld = to === this.there ? this.#withheld : null;
+    const passing = frames.flatMap((frame) => {
+      const bytes = this.#inspect(frame);
+      return bytes === null || withheld?.take(frame) === true ? [] : bytes;
+    });
     if (to === this.there && frames.at(-1)?.kind === 'opaque') this.#observer.onOpaqueSent();
     if (passing.length > 0) to.push(Buffer.concat(passing));
+    if (withheld?.isFull === true) this.release();
   }
 
   /** Returns the bytes to forward; null: none. */
@@ -143,7 +161,7 @@ export class Connection implements Tap {
   #inspectControl({ operation, args, bytes }: ControlFrame): Buffer | null {
     const [first = ''] = args;
     if (operation === 'SUB') this.subscriptions.set(args.at(-1) ?? '', first);
-    if (operation === 'SUB' && args.length === 3) this.#observer.onQueueGroup(first, args[1]!);
+    if (operation === 'SUB') this.#observer.onSubscribe(first, args.length === 3 ? args[1]! : null);
     if (operation === 'UNSUB') this.#unsubscribe(first, args.length > 1);
     if (operation === '-ERR' && /authorization/i.test(first))
       this.#observer.onLoginRefused('credentials');

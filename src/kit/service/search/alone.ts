@@ -4,6 +4,7 @@ import { poll } from '../../../io/waits.js';
 import type { Service } from '../service.js';
 import { awaitWork, lookForWork } from './await-work.js';
 import { siblingsOf, type Injection } from './injection.js';
+import { setAside } from './set-aside.js';
 
 const FOR_IDLE_SIBLINGS = { withinMs: 10_000, everyMs: 10 };
 const FOR_THE_REST = { withinMs: 3_000, everyMs: 50 };
@@ -25,8 +26,8 @@ export async function shareTheRest(on: Injection, isMet: () => boolean): Promise
 }
 
 /**
- * Disconnects its siblings, or with `othersAlone` itself, once they have nothing in hand. Returns a wait
- * for the work of the rest, at the end of which they may connect again; null: it has no siblings.
+ * Sets its siblings aside, or with `othersAlone` itself, once they have nothing in hand. Returns a wait
+ * for the work of the rest, at the end of which they may work again; null: it has no siblings.
  *
  * @param isMet  whether the rest has worked again
  * @param hasTheRest  whether what it had left has come again, which is awaited for a short time
@@ -47,16 +48,7 @@ export async function leaveAlone(
   const areIdle = (): boolean =>
     away.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
   await poll(FOR_IDLE_SIBLINGS, () => parts.signal.aborted || areIdle());
-  const publishesUnasked = [service, ...siblings].some(
-    ({ proxies }) => proxies.observer.publishesUnasked,
-  );
-  const ends = away.map(({ name, proxies }) => {
-    const { process } = proxies.observer;
-    if (!publishesUnasked && process.inHand.isEmpty) process.onHarmlessBreak();
-    const detail = ` (to leave the work to ${names})`;
-    parts.faults.add({ fault: 'disconnect', on: name, detail }, parts.traffic.lastAcked);
-    return proxies.reject();
-  });
+  const end = await setAside(away, left, parts);
   return async () => {
     const what = `${names} to work again without ${point.othersAlone === true ? service.name : 'the other instances'}`;
     // Before any work, only the other instances may show what it will read.
@@ -65,7 +57,7 @@ export async function leaveAlone(
       await awaitWork({ what, services: [...left, ...alike], isMet }, on);
       await poll(FOR_THE_REST, () => hasTheRest() || parts.signal.aborted);
     } finally {
-      for (const end of ends) end();
+      end();
     }
   };
 }

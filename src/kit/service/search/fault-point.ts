@@ -116,7 +116,7 @@ export interface FaultPoint {
   readonly alone?: boolean;
   /** Of a kill or SIGTERM: disconnects the instance that was hit after its restart, until another has worked. Default false. */
   readonly othersAlone?: boolean;
-  /** The messages that are held back wait until the instance that was hit has connected and subscribed again. Default false. */
+  /** The messages that are held back wait until the instance that was hit has connected, subscribed and pulled again. Default false. */
   readonly together?: boolean;
   /** Of a kill with `alone`: the others are disconnected right after the restart, before an early redelivery. Default false. */
   readonly sameInstance?: boolean;

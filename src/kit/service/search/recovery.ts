@@ -38,6 +38,8 @@ export interface Watched {
   readonly teamOf: (service: string) => string | null;
   /** Whether the work of this instance counts for its team. */
   readonly counts: (service: string) => boolean;
+  /** Whether no instance that counts listens where this step's request or core message came. */
+  readonly isBeside: (step: Step) => boolean;
   /** Tells the consumers of a stream apart, also across their replacement. */
   readonly consumerOf: (step: Step) => string;
   readonly isSubscribed: (step: Step) => boolean;
@@ -201,8 +203,8 @@ export class Recovery {
     const readers = new Set(all.flatMap(({ isOutput, service }) => (isOutput ? [] : service)));
     const isReader = (service: string): boolean =>
       [...readers].some((each) => this.#isSameTeam(each, service));
-    return all.filter(
-      ({ isOutput, service, count }) => !isOutput || (count > 1 && !isReader(service)),
+    return all.filter(({ isOutput, service, count, last }) =>
+      isOutput ? count > 1 && !isReader(service) : !this.#watched.isBeside(last),
     );
   }
 

@@ -48,18 +48,11 @@ function teamFieldsOf(fault: ServiceFault): Point | null {
   return hits === 'network' || disconnects ? { together: true } : null;
 }
 
-/**
- * Whether several instances took the work of the point in the trial without a fault, and no request is for only one of
- * them. The test would wait for the reply of one that is disconnected, and send nothing else.
- */
+/** Whether several instances took the work of the point in the trial without a fault. An HTTP port belongs to one. */
 function canOthersTakeOver(point: FaultPoint, { services, streams }: Baseline): boolean {
   const service = services.find(({ name }) => name === point.service);
   const struck = service && inputAt(point, service, streams);
-  if (struck === undefined) return false;
-  return [...groupBy(inputsIn(service!.steps), sourceKey)].every(([key, steps]) => {
-    const { kind, subscription } = steps[0]!;
-    if (subscription === HTTP) return false;
-    const isShared = new Set(steps.map((step) => step.service)).size > 1;
-    return isShared || (kind !== 'request' && key !== sourceKey(struck));
-  });
+  if (struck === undefined || struck.subscription === HTTP) return false;
+  const alike = inputsIn(service!.steps).filter((step) => sourceKey(step) === sourceKey(struck));
+  return new Set(alike.map((step) => step.service)).size > 1;
 }

@@ -2,25 +2,27 @@
 import { passes, poll } from '../../../io/waits.js';
 import { INBOX } from '../proxy/client-observer.js';
 import type { Service } from '../service.js';
-import type { Injection, Proof } from './injection.js';
+import { untilPulling } from './idleness.js';
+import { siblingsOf, type Injection, type Proof } from './injection.js';
+import { SPREADS_WITHIN_MS } from './set-aside.js';
 import { isForTeam, teamSituation } from './team-points.js';
 
 const FOR_A_CONNECTION = { withinMs: 30_000, everyMs: 10 };
 /** Short, because a subscription may never come back. The trials with `alone` find that bug. */
 const FOR_ITS_SUBSCRIPTIONS = { withinMs: 3_000, everyMs: 10 };
-/** A subscription has to reach the other servers. */
-const SPREADS_WITHIN_MS = 200;
 
 /**
  * Call it before the fault. Returns a wait for the return of the instance.
  *
  * @internal
  */
-export function returnOf({ service, parts: { signal } }: Injection): () => Promise<void> {
+export function returnOf({ service, services, parts }: Injection): () => Promise<void> {
+  const { signal } = parts;
   const before = subscriptionsOf(service);
   return async () => {
     await poll(FOR_A_CONNECTION, () => signal.aborted || service.server() !== null);
     await poll(FOR_ITS_SUBSCRIPTIONS, () => signal.aborted || subscriptionsOf(service) >= before);
+    await untilPulling([service, ...siblingsOf(service, services)], parts);
     await passes(SPREADS_WITHIN_MS, signal);
   };
 }

@@ -16,6 +16,12 @@ export function watchedIn(
   hit: () => Service | null,
 ): Watched {
   const named = (name: string): Service => target.services.find((each) => each.name === name)!;
+  const counts = (name: string): boolean => {
+    const service = hit();
+    if (service === null) return true;
+    if (othersAlone) return name !== service.name;
+    return !alone || !siblingsOf(service, target.services).includes(named(name));
+  };
   return {
     teamOf: (name) => {
       const service = named(name);
@@ -23,12 +29,13 @@ export function watchedIn(
       const team = [service, ...siblingsOf(service, target.services)];
       return target.services.find((each) => team.includes(each))!.name;
     },
-    counts: (name) => {
-      const service = hit();
-      if (service === null) return true;
-      if (othersAlone) return name !== service.name;
-      return !alone || !siblingsOf(service, target.services).includes(named(name));
-    },
+    counts,
+    isBeside: ({ service, subscription }) =>
+      subscription !== undefined &&
+      !counts(service) &&
+      !target.services.some(
+        ({ name, proxies }) => counts(name) && proxies.observer.hasSubscribed(subscription),
+      ),
     consumerOf: (step) => identityIn(target.parts.traffic, step),
     isSubscribed: ({ service, consumer }) =>
       consumer === undefined ||

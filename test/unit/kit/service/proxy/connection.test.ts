@@ -2,6 +2,7 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
 import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
+import { SharedWork } from '../../../../../src/kit/service/proxy/shared-work.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import { getsIds } from '../../../../../src/kit/service/search/time-limits.js';
 
@@ -19,6 +20,40 @@ function send(chunks: readonly string[], { there } = open()): Promise<string> {
 }
 
 const frame = (line: string, body: string): string => `${line} ${body.length}\r\n${body}\r\n`;
+
+describe('a client that leaves its work to another', () => {
+  const pull = (consumer: string): string =>
+    frame(`PUB $JS.API.CONSUMER.MSG.NEXT.JOBS.${consumer} _INBOX.a`, '1');
+  const SHARED = [pull('shared'), 'SUB ask workers 1\r\n', 'UNSUB 1\r\n', 'SUB all 2\r\n'];
+  const OWN = [pull('own'), 'SUB add fronts 3\r\n', 'UNSUB 3\r\n'];
+  const OTHER = ['SUB _INBOX.a 4\r\n', frame('PUB jobs.a', 'a'), 'PING\r\n'];
+
+  function observerOf(sent: readonly string[]): ClientObserver {
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    new Connection(observer, USER, () => 0).there.write(sent.join(''));
+    return observer;
+  }
+
+  it.each([
+    ['has worked', SHARED, [...OWN, ...OTHER, ...SHARED]],
+    ['has only started', [], [SHARED[3], ...OTHER, ...SHARED.slice(0, 3), ...OWN]],
+  ])('asks for that work last, if the other %s', async (_, ofOther, expected) => {
+    const observer = observerOf([]);
+    const end = observer.leave(new SharedWork([observerOf(ofOther)]));
+    const connection = new Connection(observer, USER, () => 0);
+    observer.onOpen(connection);
+    for (const each of [...SHARED, ...OWN, ...OTHER]) connection.there.write(each);
+    end();
+    expect(await send([], connection)).toBe(expected.join(''));
+  });
+
+  it.each([
+    [[...SHARED, ...OTHER, 'SUB $SRV.PING.shop.a 5\r\n'], false],
+    [[...SHARED, ...OWN], true],
+  ])('may be needed for requests after %j: %s', (sent, is) => {
+    expect(observerOf(sent).listensBeside(new SharedWork([observerOf(SHARED)]))).toBe(is);
+  });
+});
 
 describe('a client connection', () => {
   it.each([

@@ -9,6 +9,7 @@ function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []):
   const recovery = new Recovery({
     teamOf: () => 'shop',
     counts: () => true,
+    isBeside: () => false,
     consumerOf: () => '',
     isSubscribed: () => true,
   });

@@ -20,6 +20,7 @@ function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> 
   const recovery = new Recovery({
     teamOf: () => 'shop',
     counts: () => true,
+    isBeside: () => false,
     consumerOf: ({ consumer = '' }) => consumer,
     isSubscribed: () => true,
     ...rules,

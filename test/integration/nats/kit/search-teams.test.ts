@@ -1,0 +1,60 @@
+/** The search on instances that share a consumer, while only one of them takes the test's requests. */
+import { deepStrictEqual } from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { afterAll, describe, it } from 'vitest';
+import { withNats, type NatsFixture, type SearchedTest } from '../../../../src/index.js';
+import { onServers } from '../../../support/nats/runs.js';
+import { Searches } from '../../../support/nats/searches.js';
+import { IN_FIXTURES, JOBS } from '../../../support/nats/services.js';
+
+const searches = new Searches();
+afterAll(() => searches[Symbol.dispose]());
+
+const IDS = ['a', 'b', 'c', 'd', 'e', 'f'];
+const FRONTS = ['a port', 'a subject'] as const;
+
+/** The second instance has the mistake. */
+async function send(
+  nats: NatsFixture,
+  front: (typeof FRONTS)[number],
+  MISTAKE = '',
+): Promise<void> {
+  await nats.stream(JOBS);
+  const api = front === 'a port' ? await nats.http() : null;
+  for (const own of [api ? { PORT: api.port } : { SUBJECT: 'add' }, { MISTAKE }]) {
+    const env = { ...own, BOOKS: nats.dir };
+    await nats.service(['node', 'front.mjs'], { ...IN_FIXTURES, name: 'shop', env });
+  }
+  for (const id of IDS) await (api?.fetch(`/${id}`, { method: 'POST' }) ?? nats.request('add', id));
+}
+
+function testOf(front: (typeof FRONTS)[number]): SearchedTest {
+  return async ({ nats }) => {
+    await send(nats, front);
+    await nats.settled();
+    deepStrictEqual(readdirSync(nats.dir).sort(), IDS);
+  };
+}
+
+onServers('the search on instances with different roles', () => {
+  describe.concurrent('side by side', () => {
+    it.for(FRONTS)('correct ones pass if only one has %s', async (front, { expect }) => {
+      const { verdict, lines, notTested } = await searches.search(testOf(front), {
+        only: ['killAfterAck', 'loseAck'],
+      });
+      expect(verdict, lines.join('\n')).toBe('ok');
+      expect(notTested.join('\n')).not.toMatch(/instances|new work/);
+    });
+
+    it.for(FRONTS)('the one with %s does not hide that the other is deaf', (front, { expect }) =>
+      withNats(async ({ nats }) => {
+        nats.arm({ fault: 'loseAck', service: 'shop-2', nth: 1, hold: 5, alone: true });
+        await send(nats, front, 'goes deaf');
+        const lastSeen = (): Promise<string> =>
+          nats.settled({ within: '2s' }).then(() => 'settled', String);
+        await expect.poll(lastSeen).toContain('shop-2 has not worked again');
+        expect(readdirSync(nats.dir)).not.toContain(IDS.at(-1));
+      }, searches.onOneServer()),
+    );
+  });
+});
