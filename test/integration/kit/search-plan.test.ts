@@ -466,6 +466,27 @@ describe('the paths through a handler', () => {
     }
   });
 
+  it.each([
+    [true, [undefined, 'error', 'noLeader', 'noQuorum', 'longNoResponders']],
+    [false, [undefined, 'error']],
+  ])(
+    'each publish of the last handler is refused; messages replace others: %s',
+    (replaces, all) => {
+      const messages = inTurn([{}, {}, {}, {}, {}]);
+      const own = publishing(messages, ...messages.map(({ receivedMs }) => receivedMs + 2));
+      const baseline = { ...own, streams: [{ ...own.streams[0]!, replaces }] };
+      const responsesAt = (nth: number): unknown[] =>
+        pointsOf(baseline, 'refusePublish')
+          .filter((each) => each.nth === nth)
+          .map(({ response }) => response);
+      const ofFirst = replaces ? [...all, 'longElection', 'dropped'] : all;
+      expect([9, 10].map((nth) => new Set(responsesAt(nth)))).toEqual([
+        new Set(ofFirst),
+        new Set(all),
+      ]);
+    },
+  );
+
   it('hold no message back, but for the usual one and for a recovery', () => {
     const baseline = publishing(inTurn([{}, {}, {}, { end: 'term' }, {}]));
     const unheld = (fault: ServiceFault, arm = {}): Set<unknown> => {

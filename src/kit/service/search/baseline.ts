@@ -62,6 +62,8 @@ export interface Baseline {
     readonly isReplicated: boolean;
     readonly hasConsumer: boolean;
     readonly hasReplicatedConsumer: boolean;
+    /** Whether a message can replace earlier ones on its subject, as in a bucket. */
+    readonly replaces?: boolean;
     /** Its duplicate window, if a service publishes to it with ids. */
     readonly idWindowMs?: number;
   })[];
@@ -114,6 +116,8 @@ export async function observeBaseline(
       isReplicated: isReplicated(info),
       hasConsumer: own.length > 0,
       hasReplicatedConsumer: own.some((consumer) => isReplicated(consumer.info)),
+      replaces:
+        numberOf(config['max_msgs_per_subject']) > 0 || config['allow_rollup_hdrs'] === true,
       ...(getsIds(name, subjects, traffic) && {
         idWindowMs: numberOf(config['duplicate_window']) / 1e6,
       }),

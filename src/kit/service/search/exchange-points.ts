@@ -76,7 +76,7 @@ interface Handler extends Pick<Goal, 'path'> {
   readonly all: readonly Handled[];
   readonly usual: readonly Handled[];
   readonly typical: Handled;
-  /** The last one, with its exchanges before its ack. Null: it has no ack, or is unlike the typical one. */
+  /** The last one, with its exchanges before its ack or reply. Null: it has neither, or is unlike the typical one. */
   readonly last: Handled | null;
 }
 
@@ -483,7 +483,8 @@ function handlerOf(
   const step = site.steps.at(-1)!;
   const end = endOf(step, steps);
   const own = exchangesFor(step, steps, exchanges);
-  const isLikeTypical = end?.kind === 'ack' && own.length === count && step !== typical.step;
+  const isConfirmed = end?.kind === 'ack' || end?.kind === 'reply';
+  const isLikeTypical = isConfirmed && own.length === count && step !== typical.step;
   const last = {
     nth: site.places.at(-1)!,
     step,

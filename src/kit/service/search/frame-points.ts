@@ -4,7 +4,7 @@ import { INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
 import { absent, HIDDEN, placeIn, type PointFinder } from './goal.js';
-import { byHandler, offsetsIn } from './publish-sites.js';
+import { byHandler, lastLike, offsetsIn } from './publish-sites.js';
 import { causeRule, partsOf, sitesIn } from './sites.js';
 
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
@@ -49,13 +49,11 @@ export function atFrames(
         .flatMap((site) =>
           offsetsIn(site, steps, baseline).map((offset) => {
             const { places, where, path } = site;
-            const ats = [
-              ...Array.from(
-                { length: tries },
-                (_, round) => (placeIn(places.length, round) - 1 + offset) % places.length,
-              ),
-              ...(hasEdge ? [edge === 'first' ? 0 : -1] : []),
-            ];
+            const ats = Array.from(
+              { length: tries },
+              (_, round) => (placeIn(places.length, round) - 1 + offset) % places.length,
+            );
+            if (hasEdge) ats.push(edge === 'first' ? 0 : lastLike(ats[0]!, site, steps));
             return {
               points: ats.map((at) => ({ service, ...where, nth: places.at(at)! })),
               ...(path && { path }),

@@ -97,6 +97,20 @@ export function offsetsIn(
   });
 }
 
+/** The position of the same step in the last handler, if that has as many, or else that of the last step. */
+export function lastLike(
+  at: number,
+  { steps: own }: Site<TimedStep>,
+  steps: readonly TimedStep[],
+): number {
+  const runs = isPublishing(own) ? runsOf(own, steps) : [];
+  const run = runs.find((each) => each.includes(own[at]!));
+  const last = runs.at(-1);
+  return run !== undefined && run.length === last!.length && run.length <= PUBLISHES_MAX
+    ? own.indexOf(last![run.indexOf(own[at]!)]!)
+    : own.length - 1;
+}
+
 /** Handlers that run side by side may take turns, or all come to the same publish together. */
 function overlapping(count: number, perMessage: number): number[] {
   const each = Math.min(PUBLISHES_MAX, Math.round(perMessage)) || 1;

@@ -1,33 +1,37 @@
 /** The ways in which a stream refuses a publish or leaves it unanswered. A client reports each one differently. */
 import { listed } from '../../../base/text.js';
+import { matches } from '../../../verify/selection.js';
 import type { Baseline } from './baseline.js';
 import { shortWindows } from './blind-spots.js';
-import { goalsWith, type PointFinder } from './goal.js';
+import { goalsWith, type Goal, type PointFinder } from './goal.js';
 import type { PlannedTrial } from './plan.js';
 import { isFollowedInHandler, isOnlyForRepeated } from './publish-sites.js';
-import { siteText } from './sites.js';
+import { isAt, siteText } from './sites.js';
 
 /**
  * Each point also gets an error in the response, and three long refusals. But a NATS request may rightly get an
  * error as its reply, and outside a handler no unfinished message shows that a service still owes a retry.
- * So only the others keep their further point, at the last publish, and only for the shortest refusal.
+ * So only the others keep their further point, at the last publish. It gets the long refusals only in a
+ * stream in which messages replace each other.
  */
 export function withEachResponse(find: PointFinder): PointFinder {
   return (setting) => {
     const found = find(setting);
     if ('cause' in found) return found;
-    const goals = found.map((goal) => ({ ...goal, points: goal.points.slice(0, 1) }));
-    const long = goals.filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline));
-    const followed = goals.filter(({ points }) =>
-      isFollowedInHandler(points[0]!, setting.baseline),
-    );
-    const both = followed.filter((goal) => long.includes(goal));
+    const { baseline } = setting;
+    const comesAgain = ({ points }: Goal): boolean => isOnlyForRepeated(points[0]!, baseline);
+    const isFollowed = ({ points }: Goal): boolean => isFollowedInHandler(points[0]!, baseline);
+    const goals = found.map((goal) => (comesAgain(goal) ? goal : withoutLast(goal)));
+    const long = goals
+      .filter(comesAgain)
+      .map((goal) => (isReplaced(goal, baseline) ? goal : withoutLast(goal)));
+    const both = long.filter(isFollowed);
     return [
-      ...goals.map((goal, at) => (long.includes(goal) ? found[at]! : goal)),
+      ...goals,
       ...goalsWith({ response: 'error' }, goals),
       ...goalsWith(
         { response: 'electionEnds' },
-        followed.filter((goal) => !long.includes(goal)),
+        goals.filter((goal) => isFollowed(goal) && !comesAgain(goal)),
       ),
       ...goalsWith({ response: 'longElection' }, both),
       ...goalsWith({ response: 'dropped' }, both),
@@ -36,6 +40,22 @@ export function withEachResponse(find: PointFinder): PointFinder {
       ...goalsWith({ response: 'noQuorum' }, long),
     ];
   };
+}
+
+function withoutLast(goal: Goal): Goal {
+  return { ...goal, points: goal.points.slice(0, 1) };
+}
+
+/** Whether the stream of its publish keeps only the latest messages of a subject. */
+function isReplaced({ points: [point] }: Goal, { services, streams }: Baseline): boolean {
+  const { steps } = services.find(({ name }) => name === point!.service)!;
+  const patterns = streams.flatMap(({ replaces, subjects }) => (replaces === true ? subjects : []));
+  return steps.some(
+    (step) =>
+      step.kind === 'publish' &&
+      isAt(point!, step, false) &&
+      patterns.some((pattern) => matches(pattern, step.subject)),
+  );
 }
 
 /** A client reports a time-out differently from a broken connection. Its wait would count toward `recoverWithin`. */
