@@ -19,6 +19,7 @@ import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
 import type { Absence, Disturbances } from './disturbances.js';
+import { MixedLeaders } from './mixed-leaders.js';
 import { untilWorkingInOutage } from './outages.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import type { TestedStream } from './stream.js';
@@ -95,12 +96,14 @@ export class FaultSchedule {
   readonly #progress = new Map<string, Progress>();
   /** Those that are due, in order. */
   readonly #upgrades: Progress[] = [];
+  readonly #mixedLeaders: MixedLeaders;
   #startedMs = 0;
 
   constructor(options: ScheduleOptions) {
     const { plan, bed, admin, monitor, streams, disturbances, onEvent } = options;
     this.#options = options;
     for (const fault of plan.faults) this.#progress.set(fault.id, progressOf(fault));
+    this.#mixedLeaders = new MixedLeaders([...streams.values()], admin);
     const isReplicated = (name: string): boolean => replicasOf(streams.get(name)!.config) > 1;
     this.#injector = new ServerInjector({
       seed: plan.seed,
@@ -146,6 +149,7 @@ export class FaultSchedule {
         progress.decidedMs ??= this.#now();
       }),
     );
+    this.#mixedLeaders.noteUnmet();
     await until(() => this.#injector.isIdle, signal);
     const leftMs = Math.max(OPEN_ENDED_MIN_MS, plan.durationMs - this.#now());
     if (this.#injector.isDisturbed) await passes(leftMs, signal);
@@ -184,7 +188,7 @@ export class FaultSchedule {
       decidedMs !== null && (atMs === null || overMs !== null);
     await until(() => earlier.every(isOver), signal);
     const lastMs = earlier.findLast(({ overMs }) => overMs !== null)?.overMs ?? this.#now();
-    if (earlier.length > 0)
+    if (earlier.length > 0) {
       await untilWorking(
         [...streams.values()],
         {
@@ -194,6 +198,9 @@ export class FaultSchedule {
         },
         signal,
       );
+      const upgraded = earlier.flatMap(({ outcome }) => outcome.server ?? []);
+      if (!signal.aborted) await this.#mixedLeaders.look(upgraded);
+    }
     if (!signal.aborted) await this.#inject(progress);
   }
 

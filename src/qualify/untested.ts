@@ -59,6 +59,7 @@ export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
+export const MIXED_LEADER = 'a leader of the new version between two upgrades';
 export const OUTAGES = {
   none: 'work without one replica',
   leader: 'work without the leader',
@@ -81,6 +82,7 @@ const REMARKS = new Map([
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
+  [MIXED_LEADER, ' (that of the stream or of a consumer stayed on an old server)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
@@ -90,7 +92,10 @@ const REMARKS = new Map([
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [OUTAGES.none, ' (a kill without restartAfter waits for that)'],
   [OUTAGES.leader, ' (only followers stayed away for long enough)'],
-  [OUTAGES.failing, ' (it was failing or behind at the end, without making a stall)'],
+  [
+    OUTAGES.failing,
+    ' (it failed after the election or was behind at the end, without making a stall)',
+  ],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);
 /** Checks that the course of a run can prevent. */
