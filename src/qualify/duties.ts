@@ -37,6 +37,8 @@ export interface Due extends Attempt {
   readonly staysDue?: boolean;
   /** Of such a message. */
   readonly seq?: number | null;
+  /** Of a message of the load: whether it was refused as too large, or for a full stream. */
+  readonly isOverLimit?: boolean;
 }
 
 /** The earliest time at which a sequence can be gone. */
@@ -54,8 +56,8 @@ export interface Duties {
    *   a message is due this long before the copy reported it. Null: it is due once it is sent.
    */
   consumers(leadMs: number | null): Duty[];
-  /** Whether a copy still lacks what was sent before this time. With sources, only the count shows that. */
-  lacksAnyBefore(atMs: number): boolean;
+  /** Whether a copy lacked at this time what was due. With sources, only the count shows that. */
+  wasBehindAt(atMs: number): boolean;
 }
 
 export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
@@ -80,7 +82,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
       workloads: workloadsOf(stream, own),
       updates,
       consumers: () => consumersOf(stream, stored, removedMs),
-      lacksAnyBefore: () => false,
+      wasBehindAt: () => false,
     };
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
@@ -105,14 +107,16 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     const all = consumersOf(stream, due, removedMs, [blockedMs], heldMs);
     return all.map((duty) => ({ ...duty, endsWithLoad }));
   };
-  const lacksAnyBefore = (atMs: number): boolean => {
-    const seqs = due.flatMap(({ sentMs, seq }) => (sentMs < atMs ? seq! : []));
+  const wasBehindAt = (atMs: number): boolean => {
+    const dueMs = atMs - DELIVERED_WITHIN_MS;
+    const seqs = due.flatMap(({ sentMs, seq }) => (sentMs < dueMs ? seq! : []));
+    const reached = advances.findLast((each) => each.atMs <= atMs)?.last ?? 0;
     const skipped = firstSeqOf(stream.config) - 1;
     const last = hasSources(stream.config) ? skipped + seqs.length : maxOf(seqs);
-    return isKept && seqs.length > 0 && (lasts.at(-1) ?? 0) < last;
+    return isKept && seqs.length > 0 && reached < last;
   };
   const noClients = { load: [], loadIn: () => [], workloads: [] };
-  return { ...noClients, copying: [copying], updates, consumers, lacksAnyBefore };
+  return { ...noClients, copying: [copying], updates, consumers, wasBehindAt };
 }
 
 /** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */
@@ -123,7 +127,12 @@ function loadOf(
   isByServer = false,
 ): Duty[] {
   const sizes = new Set(publisher.acceptedSizes);
-  const parts = new Map<string, Attempt[]>();
+  const overLimit = new Set(
+    publisher.refused.flatMap(({ message, response }) =>
+      FULL_REFUSAL.test(response) || SIZE_REFUSAL.test(response) ? message : [],
+    ),
+  );
+  const parts = new Map<string, Due[]>();
   const known = new Set<string>();
   const steady = new Set([WHOLE, ...Array.from(sizes, ofSize)]);
   for (const message of fitting) {
@@ -136,8 +145,9 @@ function loadOf(
     if (!known.has(subject)) own.push('on a new subject');
     if (isByServer && through !== undefined) own.push(`${THROUGH}${through}`);
     known.add(subject);
+    const attempt = { atMs: sentMs, hasFailed, isOverLimit: overLimit.has(message) };
     for (const part of sizes.has(size) ? own : ofOthers)
-      getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
+      getOrInsert(parts, part, () => []).push(attempt);
   }
   // No later message would end the failures on a subject that falls idle.
   return [...parts]

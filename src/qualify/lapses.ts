@@ -36,18 +36,20 @@ export function startOf(row: readonly Due[]): number {
 
 /** A success must not hide a request that has failed, or a message that has not been delivered. */
 export function lapsesOf(part: Part, { fromMs, untilMs }: Span, stream: TestedStream): Due[] {
-  const { symptom, attempts, competes = false } = part;
   // The fault explains the first ones, and the last ones may be under way.
-  const failed = attempts.filter(
-    ({ atMs, hasFailed }) =>
-      hasFailed && atMs >= fromMs + AFTERMATH_MS && atMs <= untilMs - DELIVERED_WITHIN_MS,
-  );
-  if (symptom === 'unavailable')
-    return failed.filter(({ failure = '' }) => !(competes && failure.includes(CONFLICT)));
-  if (symptom !== 'undelivered') return [];
+  const failed = failuresIn(part, fromMs + AFTERMATH_MS, untilMs - DELIVERED_WITHIN_MS);
+  if (part.symptom === 'unavailable') return failed;
+  if (part.symptom !== 'undelivered') return [];
   const removedMs = removalsIn(stream);
   return failed.filter(
     ({ staysDue, seq, atMs }) => staysDue === false && removedMs(seq!) > atMs + DELIVERED_WITHIN_MS,
+  );
+}
+
+function failuresIn({ attempts, competes = false }: Part, fromMs: number, untilMs: number): Due[] {
+  return attempts.filter(
+    ({ atMs, hasFailed, failure = '' }) =>
+      hasFailed && atMs >= fromMs && atMs <= untilMs && !(competes && failure.includes(CONFLICT)),
   );
 }
 
@@ -59,18 +61,26 @@ export function removalsIn(stream: TestedStream): RemovedMs {
   return (seq) => (messages.has(seq) ? stream.releasedMs(seq, messages.get(seq)!) : 0);
 }
 
-/** The lapses of a request or an acknowledgement that still go on. */
+/** The lapses of a request or an acknowledgement that still go on. Those that may be under way only continue others. */
 export function recurringIn(part: Part, span: Span, stream: TestedStream): Due[] {
-  if (part.symptom !== 'unavailable') return [];
-  const lapses = lapsesOf(part, span, stream).sort((one, other) => one.atMs - other.atMs);
-  if (lapses.length === 0 || (isRequest(part) && mayHaveRefused(stream, span))) return [];
-  const last = lapses.findLastIndex(
-    ({ atMs }, at) => (lapses[at + 1]?.atMs ?? span.untilMs) - atMs > LAPSES.apartMs,
+  const failed = unexplainedIn(part, span, stream);
+  const last = failed.findLastIndex(
+    ({ atMs }, at) => (failed[at + 1]?.atMs ?? span.untilMs) - atMs > LAPSES.apartMs,
   );
-  return lapses.slice(last + 1);
+  return failed.slice(last + 1).filter(({ atMs }) => atMs <= span.untilMs - DELIVERED_WITHIN_MS);
 }
 
-/** A stream that is full at times has a right to lapses. */
+/** The failed requests or acknowledgements that no limit can explain, by time. The last ones may be under way. */
+export function unexplainedIn(part: Part, span: Span, stream: TestedStream): Due[] {
+  if (part.symptom !== 'unavailable') return [];
+  const failed = failuresIn(part, span.fromMs + AFTERMATH_MS, span.untilMs);
+  const isLimited = failed.length > 0 && isRequest(part) && mayHaveRefused(stream, span);
+  return failed
+    .filter(({ isOverLimit = true }) => !(isLimited && isOverLimit))
+    .sort((one, other) => one.atMs - other.atMs);
+}
+
+/** A stream that is full at times has a right to lapses. A step of a workload does not say whether that was why it failed. */
 function mayHaveRefused(stream: TestedStream, { untilMs }: Span): boolean {
   const { fullFromMs, fitsWorkloads } = new Room(stream);
   return fullFromMs <= untilMs || !fitsWorkloads(untilMs);

@@ -2,7 +2,7 @@
 import { defined } from '../base/collections.js';
 import { duration } from '../base/text.js';
 import type { Span } from './disturbances.js';
-import { DELIVERED_WITHIN_MS, dutiesOf, type Due } from './duties.js';
+import { dutiesOf, type Due } from './duties.js';
 import {
   AFTERMATH_MS,
   isRequest,
@@ -48,8 +48,7 @@ export function isAwaited(
 }
 
 export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): void {
-  if (dutiesOf(stream, () => Infinity).lacksAnyBefore(span.untilMs - DELIVERED_WITHIN_MS))
-    stream.untested.push(MIXED_WORK);
+  if (dutiesOf(stream, () => Infinity).wasBehindAt(span.untilMs)) stream.untested.push(MIXED_WORK);
   for (const part of workIn(stream, span)) {
     const { symptom, parts, consumer, attempts, kind, isSteady = false } = part;
     const stall = requestStallOf(part, span, stream, limitMs);

@@ -2,15 +2,18 @@
 import { getOrInsert } from '../base/collections.js';
 import { poll } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
-import type { Disturbances, Outage } from './disturbances.js';
-import { DELIVERED_WITHIN_MS, dutiesOf, type Duties, type Duty } from './duties.js';
+import type { Disturbances, Outage, Span } from './disturbances.js';
+import { dutiesOf, type Duties, type Duty } from './duties.js';
 import {
+  AFTERMATH_MS,
   LAPSES,
+  lapsesOf,
   openRowOf,
   partsIn,
   recurringIn,
   removalsIn,
   startOf,
+  unexplainedIn,
   type Part,
 } from './lapses.js';
 import { stallLimitOf, type StallLimits } from './stall-limits.js';
@@ -60,42 +63,77 @@ export function dutiesIn(outage: Outage, duties: Duties, leadMs: number | null):
   return [...stored, ...workloads, ...duties.consumers(leadMs)];
 }
 
+/** Without its last moment, in which the servers return, or requests are under way. */
+function spanOf(outage: Outage): Span {
+  return { ...outage, untilMs: outage.untilMs - GONE_AFTER_MS };
+}
+
+function workIn(stream: TestedStream, outage: Outage): Part[] {
+  const duties = dutiesOf(stream, removalsIn(stream));
+  return partsIn(dutiesIn(outage, duties, null), spanOf(outage));
+}
+
+/** In a short outage, only a success shows that the election is over. */
+function electedMsOf({ attempts }: Part, { fromMs }: Span, earliestMs = 0): number {
+  const successes = attempts.filter(
+    ({ atMs, hasFailed }) => !hasFailed && atMs >= fromMs + GONE_AFTER_MS,
+  );
+  return Math.min(fromMs + ELECTED_WITHIN_MS, Math.max(startOf(successes), earliestMs));
+}
+
 /** Whether each kind of steady work has succeeded, and nothing is still failing at the end. */
 function hasWorked(stream: TestedStream, outage: Outage): boolean {
   const goneMs = outage.fromMs + GONE_AFTER_MS;
-  const span = { ...outage, untilMs: outage.untilMs - GONE_AFTER_MS };
+  const span = spanOf(outage);
   const hasBegun = ({ attempts, symptom, isSteady, kind }: Part): boolean =>
     isSteady !== true ||
     // A workload draws its kinds, and a copy or a consumer may have been sent nothing.
     ((kind !== undefined || symptom !== 'unavailable') &&
       attempts.every(({ atMs }) => atMs < goneMs)) ||
     attempts.some(({ atMs, hasFailed }) => !hasFailed && atMs >= goneMs);
-  // In a short outage, only a success shows that the election is over.
   const hasLapses = (part: Part): boolean => {
-    const successes = part.attempts.filter(({ atMs, hasFailed }) => !hasFailed && atMs >= goneMs);
-    const workedMs = Math.max(startOf(successes), span.untilMs - LAPSES.apartMs);
-    const electedMs = Math.min(span.fromMs + ELECTED_WITHIN_MS, workedMs);
+    const electedMs = electedMsOf(part, span, span.untilMs - LAPSES.apartMs);
     return recurringIn(part, span, stream).some(({ atMs }) => atMs > electedMs);
   };
   const works = (part: Part): boolean =>
     hasBegun(part) && openRowOf(part, span).length === 0 && !hasLapses(part);
-  const duties = dutiesOf(stream, removalsIn(stream));
   return (
     span.untilMs > goneMs &&
-    !duties.lacksAnyBefore(span.untilMs - DELIVERED_WITHIN_MS) &&
-    partsIn(dutiesIn(outage, duties, null), span).every(works)
+    !dutiesOf(stream, () => Infinity).wasBehindAt(span.untilMs) &&
+    workIn(stream, outage).every(works)
   );
+}
+
+/** Whether a request has failed so lately that the next of a series may be still to come. */
+function hasJustFailed(stream: TestedStream, outage: Outage): boolean {
+  const span = spanOf(outage);
+  const sinceMs = span.untilMs - LAPSES.apartMs;
+  return workIn(stream, outage).some((part) =>
+    unexplainedIn(part, span, stream).some(({ atMs }) => atMs > sinceMs),
+  );
+}
+
+/** Whether any work has failed after the election, even if it went on. */
+function hasLapsed(stream: TestedStream, outage: Outage): boolean {
+  const span = spanOf(outage);
+  return workIn(stream, outage).some((part) => {
+    const electedMs = electedMsOf(part, span) + AFTERMATH_MS;
+    return lapsesOf(part, span, stream).some(({ atMs }) => atMs > electedMs);
+  });
 }
 
 /** The topics that its outages leave open. A partition shows too little, because it requires no work of other clients. */
 export function untestedInOutages(stream: TestedStream, disturbances: Disturbances): string[] {
-  const own = outagesOf(stream, disturbances).filter(({ servers }) =>
-    servers.some((server) => stream.watch.sightings.has(server)),
+  const all = outagesOf(stream, disturbances);
+  const worked = all.filter((outage) => hasWorked(stream, outage));
+  const proofs = worked.filter(
+    ({ servers, isPartition }) =>
+      !isPartition && servers.some((server) => stream.watch.sightings.has(server)),
   );
-  const worked = own.filter((outage) => hasWorked(stream, outage));
-  const proofs = worked.filter(({ isPartition }) => !isPartition);
-  const hasFailed = own.some(
-    (each) => !worked.includes(each) && each.untilMs - each.fromMs > ELECTED_WITHIN_MS,
+  const hasFailed = all.some(
+    (each) =>
+      each.untilMs - each.fromMs > ELECTED_WITHIN_MS &&
+      (!worked.includes(each) || hasLapsed(stream, each)),
   );
   const hasReplicas = stream.revisions.configs.some((config) => replicasOf(config) > 2);
   const hasLostLeader = proofs.some(({ led }) => led.includes(stream.name));
@@ -119,7 +157,8 @@ export async function untilWorkingInOutage(
     const untilMs = Date.now();
     if (outage === undefined) return false;
     if (untilMs < outage.fromMs + AWAY_MIN_MS) return true;
-    if (hasWorked(stream, { ...outage, untilMs })) return false;
+    const soFar = { ...outage, untilMs };
+    if (hasWorked(stream, soFar) && !hasJustFailed(stream, soFar)) return false;
     const fromMs = getOrInsert(failingFromMs, stream, () => untilMs);
     return untilMs - fromMs < stallLimitOf(stream, limits) + STALL_SHOWS_WITHIN_MS;
   };

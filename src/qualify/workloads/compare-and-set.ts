@@ -20,6 +20,8 @@ const LATE_KEY = 'key4';
 const REVISION_UNUSED = 2 ** 40;
 /** A server takes a write for one in flight until just after it has acknowledged it. */
 const IN_FLIGHT_MS = 200;
+/** A write without an answer is stored or lost by then, counted from when it has arrived. */
+const LOST_AFTER_MS = 5_000;
 export const UNFOUNDED_CONFLICT = 'a write with the latest revision and no rival is refused';
 
 export const compareAndSet: Workload = {
@@ -237,11 +239,14 @@ class CompareAndSet implements Client {
 
   /** Whether no other write and no removal can explain a conflict. */
   async #wasUnrivalled({ subject, sentMs }: Published, revision: number): Promise<boolean> {
-    const { admin, stream, ledger } = this.#context;
-    const { seq, acknowledgedMs = Infinity } =
-      ledger.messages.findLast((each) => each.subject === subject && each.isRejected !== true) ??
-      {};
-    if (seq !== revision || acknowledgedMs + IN_FLIGHT_MS > sentMs) return false;
+    const { admin, stream, ledger, disturbances } = this.#context;
+    const isRival = (each: Published): boolean => {
+      if (each.subject !== subject || each.isRejected === true) return false;
+      if (each.seq === null)
+        return disturbances.passedUntilMs(each.sentMs) + LOST_AFTER_MS > sentMs;
+      return each.seq > revision || (each.acknowledgedMs ?? Infinity) + IN_FLIGHT_MS > sentMs;
+    };
+    if (ledger.messages.some(isRival)) return false;
     const last = await admin.lastMessage(stream, subject).catch(() => null);
     return last?.seq === revision;
   }

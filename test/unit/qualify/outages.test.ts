@@ -199,6 +199,52 @@ it('an outage of any length in which most of the load fails proves no work', () 
   }
 });
 
+it('drawn bursts of failures are named, and those with short gaps are a stall', () => {
+  for (let seed = 0; seed < 100; seed++) {
+    const prng = createPrng(seed);
+    const [length, gap] = [prng.between('length', 2, 9), prng.between('gap', 1, 20)];
+    const [shift, until] = [prng.below('shift', 30), prng.between('until', 80, 110)];
+    const stream = streamOf();
+    for (const each of stream.ledger.messages.slice(10, until))
+      if ((each.id + shift) % (length + gap) < length) each.seq = null;
+    const disturbances = disturbedBy([['n2', 10, until]]);
+    expect(untestedInOutages(stream, disturbances), `seed ${seed}`).toContain(OUTAGES.failing);
+    if (gap <= 9) expect(stallsOf(stream, disturbances), `seed ${seed}`).toHaveLength(1);
+  }
+});
+
+it.each([
+  ['maximum messages exceeded', 0],
+  ['insufficient resources', 1],
+])('a stream that can be full refuses most of its load with "%s": %i stalls', (response, count) => {
+  const config = { num_replicas: 3, discard: 'new', max_msgs: 5 };
+  const stream = streamOf({ 'most of the load': [10, 70] }, [config]);
+  const refused = stream.ledger.messages.filter(({ seq }) => seq === null);
+  Object.assign(stream.publisher, { refused: refused.map((message) => ({ message, response })) });
+  const disturbances = disturbedBy([['n2', 10, 70]]);
+  expect(stallsOf(stream, disturbances)).toHaveLength(count);
+  expect(untestedInOutages(stream, disturbances)).toContain(OUTAGES.failing);
+});
+
+it('failing work is named, also if the absent server has no replica', () => {
+  const stream = streamOf({ load: [10, 40] }, [{}], ['n1']);
+  expect(untestedInOutages(stream, disturbedBy([['n2', 10, 40]]))).toEqual([OUTAGES.failing]);
+});
+
+it.each([
+  [1, []],
+  [0.5, [OUTAGES.failing, ...NONE]],
+])('a copy takes a share of %d until the server is back, and then the rest', (share, topics) => {
+  const [origin, copy] = [streamOf(), streamOf()];
+  const reports = origin.ledger.messages.map(({ id, sentMs }) => {
+    const last = id > 10 && id <= 40 ? 10 + Math.ceil(share * (id - 10)) : id;
+    return { first: 1, last, messages: last, atMs: sentMs };
+  });
+  (copy.watch.sightings as Map<string, unknown>).set('n1', reports);
+  Object.assign(copy, { origin, origins: [origin], consumers: [] });
+  expect(untestedInOutages(copy, disturbedBy([['n2', 10, 40]]))).toEqual(topics);
+});
+
 it('a message that is acknowledged only after the return is no work in the outage', () => {
   const stream = streamOf();
   for (const each of stream.ledger.messages.slice(10, 14)) each.acknowledgedMs = 14.5 * SECOND;
@@ -233,6 +279,7 @@ it.each<[Work, Seconds, number, boolean]>([
   ['load', [25, Infinity], 35, true],
   ['most of the load', [10, Infinity], 35, true],
   ['most of the load', [25, Infinity], 35, true],
+  ['load', [30, 32], 35, true],
   ['confirmations', [10, Infinity], 35, true],
   ['lifecycle', [10, Infinity], 35, false],
 ])(
