@@ -105,9 +105,9 @@ export function lastLike(
 ): number {
   const runs = isPublishing(own) ? runsOf(own, steps) : [];
   const run = runs.find((each) => each.includes(own[at]!));
-  const last = runs.at(-1);
-  return run !== undefined && run.length === last!.length && run.length <= PUBLISHES_MAX
-    ? own.indexOf(last![run.indexOf(own[at]!)]!)
+  const last = runs.at(-1) ?? [];
+  return run?.length === last.length && run.length <= PUBLISHES_MAX
+    ? own.indexOf(last[run.indexOf(own[at]!)]!)
     : own.length - 1;
 }
 

@@ -22,6 +22,6 @@ it.each([
   for (const step of stepsOf([{ subject: 'in.a', receivedMs: 1, ackedMs: 2 }], worker))
     recovery.add(step);
   const point = { fault: 'loseAck', together: true };
-  const on = { point, service: { name: 'shop', group: 'shop' }, recovery } as Injection;
+  const on = { point, service: { name: 'shop', group: 'shop' }, recovery } as unknown as Injection;
   expect(withTeam(proved('lost'), on)).toEqual({ miss: null, text: 'lost', ...situations });
 });
