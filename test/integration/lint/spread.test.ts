@@ -13,7 +13,17 @@ const ALLOWED = [
 ];
 
 it('the product cannot spread a list of unknown length into a call', async () => {
-  const eslint = new ESLint({ ruleFilter: ({ ruleId }) => ruleId.startsWith('lockstep/') });
+  // The types of the whole project take half a minute to load.
+  const parserOptions = {
+    projectService: false,
+    project: 'test/fixtures/tsconfig.lint.json',
+    // In CI the parser would otherwise read the file, and not the text.
+    disallowAutomaticSingleRunInference: true,
+  };
+  const eslint = new ESLint({
+    ruleFilter: ({ ruleId }) => ruleId.startsWith('lockstep/'),
+    overrideConfig: { languageOptions: { parserOptions } },
+  });
   const lines = [...REFUSED, ...ALLOWED];
   const [result] = await eslint.lintText(lines.join('\n'), { filePath: 'src/base/collections.ts' });
   expect(result!.messages.map(({ line }) => lines[line - 1])).toEqual(REFUSED);

@@ -20,6 +20,8 @@ import type { SwarmMutant } from './types.js';
 
 interface Flags {
   readonly only?: string;
+  readonly oneIn: string;
+  readonly from: string;
   readonly seeds: string;
   readonly bases: string;
   readonly cores: string;
@@ -43,7 +45,9 @@ async function run(flags: Flags): Promise<number> {
   const shrinks = parseCount('--shrinks', flags.shrinks, { min: 0 });
   const parts = parseCount('--parts', flags.parts, { min: 0 });
   const cores = parseCount('--cores', flags.cores, { min: 1, max: 256 });
-  const wanted = chosen(flags.only);
+  const oneIn = parseCount('--one-in', flags.oneIn, { min: 1 });
+  const from = parseCount('--from', flags.from, { min: 0, max: oneIn - 1 });
+  const wanted = new Set([...chosen(flags.only)].filter((_, at) => at % oneIn === from));
   const abort = new AbortController();
   const { signal } = abort;
   const limitMs =
@@ -160,6 +164,8 @@ function exitOf(outcomes: readonly Outcome[], wanted: number): number {
 async function main(): Promise<number> {
   const program = new Command('mutants')
     .option('--only <ids>', 'these alone, with commas between them')
+    .option('--one-in <n>', 'only every nth of them', '1')
+    .option('--from <n>', 'with --one-in: the position of the first, from 0', '0')
     .option('--seeds <n>', 'seeds of one base', '200')
     .option('--bases <n>', 'hunts of each mutant, from other seeds; 0: its script alone', '20')
     .option('--known', 'begin with what killed each mutant last time: a seed, or its test')
