@@ -65,8 +65,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #pulled = new Map<string, true>();
   /** The subject of each queue group that it has joined. */
   readonly #queues = new Map<string, string>();
-  /** Those to which it has ever subscribed, except its own inboxes. */
-  readonly #subjects = new Map<string, true>();
+  /** Those to which it has ever subscribed, except its own inboxes, each with its latest queue group. */
+  readonly #subjects = new Map<string, string | undefined>();
   /** The subscriptions through which it has got work. */
   readonly #used = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
@@ -146,15 +146,19 @@ export class ClientObserver implements ConnectionObserver {
     return this.#pulled.has(`${stream}.${consumer}`);
   }
 
-  hasSubscribed(subject: string): boolean {
-    return this.#subjects.has(subject);
+  /** @param group  default: in any or none */
+  hasSubscribed(subject: string, group?: string): boolean {
+    return group === undefined
+      ? this.#subjects.has(subject)
+      : this.#queues.has(`${subject} ${group}`);
   }
 
   /** Whether requests may come to it that the others would not get. The framework of NATS services has a subject for each instance. */
   listensBeside(work: SharedWork): boolean {
-    const isOwn = (subject: string): boolean =>
-      !subject.startsWith('$SRV.') && !this.#feeds.has(subject) && !work.comesOn(subject);
-    return !work.isUnknown && [...this.#subjects.keys()].some(isOwn);
+    return [...this.#subjects].some(
+      ([subject, group]) =>
+        !subject.startsWith('$SRV.') && !this.#feeds.has(subject) && !work.covers(subject, group),
+    );
   }
 
   /** Its new connections ask for that work only when the returned function is called. */
@@ -219,9 +223,10 @@ export class ClientObserver implements ConnectionObserver {
     this.#connections.delete(connection);
   }
 
-  onSubscribe(subject: string, group: string | null): void {
-    if (group !== null) setBounded(this.#queues, `${subject} ${group}`, subject);
-    if (group !== null || !subject.startsWith(INBOX)) setBounded(this.#subjects, subject, true);
+  onSubscribe(subject: string, group?: string): void {
+    if (group !== undefined) setBounded(this.#queues, `${subject} ${group}`, subject);
+    if (group !== undefined || !subject.startsWith(INBOX))
+      setBounded(this.#subjects, subject, group);
   }
 
   onSecret(secret: string): void {

@@ -13,7 +13,7 @@ export type Refused = 'credentials' | 'certificate';
 export interface ConnectionObserver {
   /** Returns whether the message passes. */
   onMessage(frame: MessageFrame, connection: Connection): boolean;
-  onSubscribe(subject: string, group: string | null): void;
+  onSubscribe(subject: string, group?: string): void;
   onSecret(secret: string): void;
   onLoginRefused(what: Refused): void;
   /** The connection cannot be read, because the proxy does not terminate its TLS. */
@@ -161,7 +161,8 @@ export class Connection implements Tap {
   #inspectControl({ operation, args, bytes }: ControlFrame): Buffer | null {
     const [first = ''] = args;
     if (operation === 'SUB') this.subscriptions.set(args.at(-1) ?? '', first);
-    if (operation === 'SUB') this.#observer.onSubscribe(first, args.length === 3 ? args[1]! : null);
+    if (operation === 'SUB')
+      this.#observer.onSubscribe(first, args.length === 3 ? args[1] : undefined);
     if (operation === 'UNSUB') this.#unsubscribe(first, args.length > 1);
     if (operation === '-ERR' && /authorization/i.test(first))
       this.#observer.onLoginRefused('credentials');

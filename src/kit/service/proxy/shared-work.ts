@@ -1,37 +1,38 @@
-/** The work that a client can leave to others: their consumers, and the subjects to which they subscribe. */
+/** The work that a client can leave to others: their consumers, and their queue groups. */
 import type { Frame } from './protocol.js';
 import { pulledConsumer } from './subjects.js';
 
 export interface Taker {
   readonly canShareWork: boolean;
   hasPulled(stream: string, consumer: string): boolean;
-  hasSubscribed(subject: string): boolean;
+  hasSubscribed(subject: string, group?: string): boolean;
 }
 
 export class SharedWork {
   readonly #takers: readonly Taker[];
   /** They have only just started, so any pull request and any queue group may be theirs too. */
-  readonly isUnknown: boolean;
+  readonly #isUnknown: boolean;
 
   constructor(takers: readonly Taker[]) {
     this.#takers = takers;
-    this.isUnknown = !takers.some(({ canShareWork }) => canShareWork);
+    this.#isUnknown = !takers.some(({ canShareWork }) => canShareWork);
   }
 
-  comesOn(subject: string): boolean {
-    return this.#takers.some((taker) => taker.hasSubscribed(subject));
+  /** Whether the others can answer what comes on such a subscription. */
+  covers(subject: string, group?: string): boolean {
+    const mayBeTheirs = group !== undefined && this.#isUnknown;
+    return mayBeTheirs || this.#takers.some((taker) => taker.hasSubscribed(subject, group));
   }
 
-  /** Whether a frame of the client asks for that work. */
+  /** Whether a frame of the client asks for that work. A subscription without a group takes nothing from others. */
   isAskedBy(frame: Frame): boolean {
     if (frame.kind === 'control') {
       const { operation, args } = frame;
-      const isInGroup = args.length === 3;
-      return operation === 'SUB' && (this.comesOn(args[0] ?? '') || (isInGroup && this.isUnknown));
+      return operation === 'SUB' && args.length === 3 && this.covers(args[0]!, args[1]);
     }
     const pulled = frame.kind === 'message' ? pulledConsumer(frame.subject) : null;
     if (pulled === null) return false;
     const [stream = '', consumer = ''] = pulled.split('.');
-    return this.isUnknown || this.#takers.some((taker) => taker.hasPulled(stream, consumer));
+    return this.#isUnknown || this.#takers.some((taker) => taker.hasPulled(stream, consumer));
   }
 }

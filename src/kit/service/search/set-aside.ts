@@ -36,7 +36,9 @@ export async function setAside(
       return [instance, instance.proxies.reject()];
     }),
   );
-  const needed = away.filter((each) => each.hasPort || each.proxies.observer.listensBeside(work));
+  const needed = away.filter(
+    (each) => each.isUp && (each.hasPort || each.proxies.observer.listensBeside(work)),
+  );
   const ends = [...admits.values(), ...needed.map(({ proxies }) => proxies.observer.leave(work))];
   const end = (): void => {
     for (const each of ends) each();

@@ -24,9 +24,10 @@ const frame = (line: string, body: string): string => `${line} ${body.length}\r\
 describe('a client that leaves its work to another', () => {
   const pull = (consumer: string): string =>
     frame(`PUB $JS.API.CONSUMER.MSG.NEXT.JOBS.${consumer} _INBOX.a`, '1');
-  const SHARED = [pull('shared'), 'SUB ask workers 1\r\n', 'UNSUB 1\r\n', 'SUB all 2\r\n'];
+  const SHARED = [pull('shared'), 'SUB ask workers 1\r\n', 'UNSUB 1\r\n'];
+  const BROADCAST = 'SUB all 2\r\n';
   const OWN = [pull('own'), 'SUB add fronts 3\r\n', 'UNSUB 3\r\n'];
-  const OTHER = ['SUB _INBOX.a 4\r\n', frame('PUB jobs.a', 'a'), 'PING\r\n'];
+  const OTHER = [BROADCAST, 'SUB _INBOX.a 4\r\n', frame('PUB jobs.a', 'a'), 'PING\r\n'];
 
   function observerOf(sent: readonly string[]): ClientObserver {
     const observer = new ClientObserver(new Traffic(), 'worker');
@@ -35,8 +36,8 @@ describe('a client that leaves its work to another', () => {
   }
 
   it.each([
-    ['has worked', SHARED, [...OWN, ...OTHER, ...SHARED]],
-    ['has only started', [], [SHARED[3], ...OTHER, ...SHARED.slice(0, 3), ...OWN]],
+    ['has worked', [...SHARED, BROADCAST], [...OWN, ...OTHER, ...SHARED]],
+    ['has only started', [], [...OTHER, ...SHARED, ...OWN]],
   ])('asks for that work last, if the other %s', async (_, ofOther, expected) => {
     const observer = observerOf([]);
     const end = observer.leave(new SharedWork([observerOf(ofOther)]));
@@ -51,7 +52,16 @@ describe('a client that leaves its work to another', () => {
     [[...SHARED, ...OTHER, 'SUB $SRV.PING.shop.a 5\r\n'], false],
     [[...SHARED, ...OWN], true],
   ])('may be needed for requests after %j: %s', (sent, is) => {
-    expect(observerOf(sent).listensBeside(new SharedWork([observerOf(SHARED)]))).toBe(is);
+    const work = new SharedWork([observerOf([...SHARED, BROADCAST])]);
+    expect(observerOf(sent).listensBeside(work)).toBe(is);
+  });
+
+  it('may be needed for a subject without a group while the other has only started', () => {
+    const work = new SharedWork([observerOf([])]);
+    expect([SHARED, [BROADCAST]].map((sent) => observerOf(sent).listensBeside(work))).toEqual([
+      false,
+      true,
+    ]);
   });
 });
 
