@@ -487,6 +487,14 @@ describe('the paths through a handler', () => {
     },
   );
 
+  it('the last publish is refused in spite of an earlier one outside the handlers', () => {
+    const points = pointsOf(publishing(inTurn([{}, {}, {}, {}]), 150), 'refusePublish');
+    expect(points.filter(({ nth }) => nth === 5).map(({ response }) => response)).toEqual([
+      undefined,
+      'error',
+    ]);
+  });
+
   it('hold no message back, but for the usual one and for a recovery', () => {
     const baseline = publishing(inTurn([{}, {}, {}, { end: 'term' }, {}]));
     const unheld = (fault: ServiceFault, arm = {}): Set<unknown> => {

@@ -146,14 +146,15 @@ export class ClientObserver implements ConnectionObserver {
     return this.#pulled.has(`${stream}.${consumer}`);
   }
 
-  /** @param group  default: in any or none */
-  hasSubscribed(subject: string, group?: string): boolean {
-    return group === undefined
-      ? this.#subjects.has(subject)
-      : this.#queues.has(`${subject} ${group}`);
+  hasSubscribed(subject: string): boolean {
+    return this.#subjects.has(subject);
   }
 
-  /** Whether requests may come to it that the others would not get. The framework of NATS services has a subject for each instance. */
+  hasJoined(subject: string, group: string): boolean {
+    return this.#queues.has(`${subject} ${group}`);
+  }
+
+  /** Whether requests may come to it that the others would not answer. The framework of NATS services has a subject for each instance. */
   listensBeside(work: SharedWork): boolean {
     return [...this.#subjects].some(
       ([subject, group]) =>

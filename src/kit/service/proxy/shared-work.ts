@@ -5,7 +5,7 @@ import { pulledConsumer } from './subjects.js';
 export interface Taker {
   readonly canShareWork: boolean;
   hasPulled(stream: string, consumer: string): boolean;
-  hasSubscribed(subject: string, group?: string): boolean;
+  hasJoined(subject: string, group: string): boolean;
 }
 
 export class SharedWork {
@@ -18,13 +18,13 @@ export class SharedWork {
     this.#isUnknown = !takers.some(({ canShareWork }) => canShareWork);
   }
 
-  /** Whether the others can answer what comes on such a subscription. */
-  covers(subject: string, group?: string): boolean {
-    const mayBeTheirs = group !== undefined && this.#isUnknown;
-    return mayBeTheirs || this.#takers.some((taker) => taker.hasSubscribed(subject, group));
+  /** A subscription without a group takes nothing from others, and may be the only one that answers. */
+  covers(subject: string, group: string | undefined): boolean {
+    if (group === undefined) return false;
+    return this.#isUnknown || this.#takers.some((taker) => taker.hasJoined(subject, group));
   }
 
-  /** Whether a frame of the client asks for that work. A subscription without a group takes nothing from others. */
+  /** Whether a frame of the client asks for that work. */
   isAskedBy(frame: Frame): boolean {
     if (frame.kind === 'control') {
       const { operation, args } = frame;

@@ -51,6 +51,8 @@ const FOR_EARLIER_INPUTS = { withinMs: 10_000, everyMs: 20 };
 const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 /** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
+const UNTIMED_MS_MAX = 500;
+const UNTIMED = 'recoverWithin while lockstep waited to leave an instance alone';
 const AWAIT_IT = 'await nats.settled() before the checks, and again after a request that they send';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
@@ -78,6 +80,8 @@ export class ArmedFault {
   readonly #expected: Expected | null;
   readonly #gate = new Gate();
   readonly #help: Help;
+  /** Situations that its recovery has not made. */
+  readonly #unmet: string[] = [];
   readonly #idleWait: IdleWait;
   /** Null: the fault does not race with the service. */
   readonly #lag: LagMeter | null;
@@ -363,7 +367,10 @@ export class ArmedFault {
       const left = { steps: isLeft ? this.circumstances.inHand : [], endedMs };
       this.#proof = () => {
         const own = withReceiver(proof(), left, on);
-        return withTeam({ ...own, notTested: [...own.notTested, ...this.#idleWait.unmet] }, on);
+        return withTeam(
+          { ...own, notTested: [...own.notTested, ...this.#idleWait.unmet, ...this.#unmet] },
+          on,
+        );
       };
       if (this.#help.needsRedeliveryFirst)
         await poll(
@@ -414,7 +421,9 @@ export class ArmedFault {
     }
     const workAlone = await leaveAlone(on, isBack, hasTheRest);
     // The wait for its siblings is not its own.
-    this.#end(recovery.workedMs === null ? endedMs + Date.now() - fromMs : endedMs);
+    const waitedMs = recovery.workedMs === null ? Date.now() - fromMs : 0;
+    if (this.#help.limitMs > 0 && waitedMs > UNTIMED_MS_MAX) this.#unmet.push(UNTIMED);
+    this.#end(endedMs + waitedMs);
     this.#state = 'alone';
     // Until then the test has no work for it, because `onReady` holds the test back.
     if (workAlone !== null && this.#trigger.kind === 'ready')

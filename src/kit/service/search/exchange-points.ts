@@ -111,31 +111,34 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
     );
     // No work follows the last message, so it shows no recovery.
     const hasLast = part === 'request' && setting.options.recoverWithin === undefined;
-    return [...(hasLast ? goals.map(withLast) : goals), ...goalsWith({ orderly: true }, closed)];
+    return [
+      ...(hasLast ? goals.map((goal) => withLast(goal)) : goals),
+      ...goalsWith({ orderly: true }, closed),
+    ];
   };
 }
 
 /** A later write can replace one that a handler has dropped, but nothing replaces that of the last message. */
-function withLast(goal: Goal): Goal {
+function withLast(goal: Goal, fields: Point = {}): Goal {
   const { points, lastNth } = goal;
   return lastNth === undefined
     ? goal
-    : { ...goal, points: [...points, { ...points[0], nth: lastNth }] };
+    : { ...goal, points: [...points, { ...points[0], nth: lastNth, ...fields }] };
 }
 
 /**
  * At some exchanges of each kind of message and of the other work, under load, and while the service is idle.
  * The errors of an outage can repair a connection, so each is also closed without one.
  */
-export const forOutages: PointFinder = ({ baseline }) =>
+export const forOutages: PointFinder = ({ baseline, options }) =>
   unlessUnused(baseline, (use) => {
     const { service, dependency, handlers, background, underLoad, ofKinds } = use;
     const closes = use.keepsConnections ? idleCloses(service, baseline) : [];
     const idle = [...idlePoint(service, baseline), ...closes];
     const goals = [
-      ...[...handlers, background.filter(isKnownByRequest)].flatMap((own) =>
-        ends(own, OUTAGES_MAX),
-      ),
+      ...[...handlers, background.filter(isKnownByRequest)]
+        .flatMap((own) => ends(own, OUTAGES_MAX))
+        .map((goal) => (options.recoverWithin === undefined ? withLast(goal, { hold: 0 }) : goal)),
       ...underLoad,
       ...ofKinds,
       ...idle.map((point) => ({ points: [{ ...point, dependency }] })),

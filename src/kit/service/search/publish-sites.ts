@@ -206,8 +206,6 @@ export function isOnlyForRepeated(
 ): boolean {
   const { steps } = services.find(({ name }) => name === point.service)!;
   const ends = endsAfter(steps);
-  const comesAgain = ({ stream, subscription }: TimedStep): boolean =>
-    stream !== undefined || subscription === HTTP;
   const isEarly = earlyRule(steps);
   const own = steps.filter((step) => step.kind === kind);
   // A lost acknowledgement meets one publish, but a refusal may meet all that fit the point.
@@ -218,10 +216,27 @@ export function isOnlyForRepeated(
     .every((step) => ends.get(step)?.every(comesAgain) === true);
 }
 
+/** Whether the point's publish is for such a message, and so is each like it that follows. */
+export function endsWithRepeated(point: Point, { services }: Baseline): boolean {
+  const { steps } = services.find(({ name }) => name === point.service)!;
+  const ends = endsAfter(steps);
+  return publishesAt(point, steps)
+    .slice((point.nth ?? 1) - 1)
+    .every((step) => ends.get(step)?.every(comesAgain) === true);
+}
+
+function comesAgain({ stream, subscription }: TimedStep): boolean {
+  return stream !== undefined || subscription === HTTP;
+}
+
+export function publishesAt(point: Point, steps: readonly TimedStep[]): TimedStep[] {
+  return steps.filter((step) => step.kind === 'publish' && isAt(point, step, false));
+}
+
 /** Whether the handler of the point's publish makes a further one there, which a refusal would fail too. */
 export function isFollowedInHandler(point: Point, { services }: Baseline): boolean {
   const { steps } = services.find(({ name }) => name === point.service)!;
-  const own = steps.filter((step) => step.kind === 'publish' && isAt(point, step, false));
+  const own = publishesAt(point, steps);
   const step = own[(point.nth ?? 1) - 1]!;
   return runsOf(own, steps).some((run) => run.slice(0, -1).includes(step));
 }

@@ -5,8 +5,13 @@ import type { Baseline } from './baseline.js';
 import { shortWindows } from './blind-spots.js';
 import { goalsWith, type Goal, type PointFinder } from './goal.js';
 import type { PlannedTrial } from './plan.js';
-import { isFollowedInHandler, isOnlyForRepeated } from './publish-sites.js';
-import { isAt, siteText } from './sites.js';
+import {
+  endsWithRepeated,
+  isFollowedInHandler,
+  isOnlyForRepeated,
+  publishesAt,
+} from './publish-sites.js';
+import { siteText } from './sites.js';
 
 /**
  * Each point also gets an error in the response, and three long refusals. But a NATS request may rightly get an
@@ -21,7 +26,9 @@ export function withEachResponse(find: PointFinder): PointFinder {
     const { baseline } = setting;
     const comesAgain = ({ points }: Goal): boolean => isOnlyForRepeated(points[0]!, baseline);
     const isFollowed = ({ points }: Goal): boolean => isFollowedInHandler(points[0]!, baseline);
-    const goals = found.map((goal) => (comesAgain(goal) ? goal : withoutLast(goal)));
+    const goals = found.map((goal) =>
+      endsWithRepeated(goal.points.at(-1)!, baseline) ? goal : withoutLast(goal),
+    );
     const long = goals
       .filter(comesAgain)
       .map((goal) => (isReplaced(goal, baseline) ? goal : withoutLast(goal)));
@@ -50,11 +57,8 @@ function withoutLast(goal: Goal): Goal {
 function isReplaced({ points: [point] }: Goal, { services, streams }: Baseline): boolean {
   const { steps } = services.find(({ name }) => name === point!.service)!;
   const patterns = streams.flatMap(({ replaces, subjects }) => (replaces === true ? subjects : []));
-  return steps.some(
-    (step) =>
-      step.kind === 'publish' &&
-      isAt(point!, step, false) &&
-      patterns.some((pattern) => matches(pattern, step.subject)),
+  return publishesAt(point!, steps).some(({ subject }) =>
+    patterns.some((pattern) => matches(pattern, subject)),
   );
 }
 

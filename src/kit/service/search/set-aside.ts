@@ -8,6 +8,8 @@ import type { Service } from '../service.js';
 import type { TestParts } from '../test-parts.js';
 
 const FOR_A_CONNECTION = { withinMs: 30_000, everyMs: 10 };
+/** An instance may be ready before it asks for work, and only that shows which work it shares. */
+const FOR_A_FIRST_PULL = { withinMs: 10_000, everyMs: 10 };
 const FOR_THE_CONSUMERS = { withinMs: 30_000, everyMs: 100 };
 /** A subscription, or its end, has to reach the other servers. */
 export const SPREADS_WITHIN_MS = 200;
@@ -23,7 +25,6 @@ export async function setAside(
   left: readonly Service[],
   parts: TestParts,
 ): Promise<() => void> {
-  const work = new SharedWork(left.map(({ proxies }) => proxies.observer));
   const publishesUnasked = [...away, ...left].some(
     ({ proxies }) => proxies.observer.publishesUnasked,
   );
@@ -36,6 +37,10 @@ export async function setAside(
       return [instance, instance.proxies.reject()];
     }),
   );
+  const takers = left.map(({ proxies }) => proxies.observer);
+  const haveAsked = (): boolean => takers.some(({ canShareWork }) => canShareWork);
+  await poll(FOR_A_FIRST_PULL, () => parts.signal.aborted || haveAsked());
+  const work = new SharedWork(takers);
   const needed = away.filter(
     (each) => each.isUp && (each.hasPort || each.proxies.observer.listensBeside(work)),
   );

@@ -155,11 +155,13 @@ function proofOf(
 ): Proof {
   const { proof, recovery, idleSources, isSourceIdle } = armed!;
   // An exchange outside the handlers may come after the test's last message, and an idle close just before it.
+  // An outage that holds nothing back is at that message.
   const needsWork =
     setup.needsLaterWork &&
     isOutage(point.fault) &&
     !isOutsideHandlers(point) &&
     point.idleClose !== true &&
+    !(point.fault === 'dependencyOutage' && point.hold === 0) &&
     !parts.traffic.isOpaque;
   const { unfinishedSources, workedMs } = recovery;
   if (proof.miss !== null) return proof;

@@ -13,16 +13,15 @@ afterAll(() => searches[Symbol.dispose]());
 const IDS = ['a', 'b', 'c', 'd', 'e', 'f'];
 const FRONTS = ['a port', 'a subject'] as const;
 
-/** The second instance has the mistake. */
 async function send(
   nats: NatsFixture,
   front: (typeof FRONTS)[number],
-  MISTAKE = '',
+  given: object = {},
 ): Promise<void> {
   await nats.stream(JOBS);
   const api = front === 'a port' ? await nats.http() : null;
-  for (const own of [api ? { PORT: api.port } : { SUBJECT: 'add' }, { MISTAKE }]) {
-    const env = { ...own, BOOKS: nats.dir };
+  for (const own of [api ? { PORT: api.port } : { SUBJECT: 'add' }, {}]) {
+    const env = { ...own, ...given, BOOKS: nats.dir };
     await nats.service(['node', 'front.mjs'], { ...IN_FIXTURES, name: 'shop', env });
   }
   for (const id of IDS) await (api?.fetch(`/${id}`, { method: 'POST' }) ?? nats.request('add', id));
@@ -46,10 +45,25 @@ onServers('the search on instances with different roles', () => {
       expect(notTested.join('\n')).not.toMatch(/instances|new work/);
     });
 
+    it('a pass names a recovery that the wait for the other one has hidden', ({ expect }) =>
+      withNats(async ({ nats }) => {
+        const point = {
+          fault: 'loseAck',
+          service: 'shop-2',
+          nth: 1,
+          hold: 5,
+          alone: true,
+        } as const;
+        nats.arm(point, { recoverWithin: '50s' });
+        await send(nats, 'a port', { RECONNECT_MS: 1_000 });
+        await nats.settled();
+        expect(nats.armed!.proof.notTested).toContainEqual(expect.stringMatching(/^recoverWithin/));
+      }, searches.onOneServer()));
+
     it.for(FRONTS)('the one with %s does not hide that the other is deaf', (front, { expect }) =>
       withNats(async ({ nats }) => {
         nats.arm({ fault: 'loseAck', service: 'shop-2', nth: 1, hold: 5, alone: true });
-        await send(nats, front, 'goes deaf');
+        await send(nats, front, { MISTAKE: 'goes deaf' });
         const lastSeen = (): Promise<string> =>
           nats.settled({ within: '2s' }).then(() => 'settled', String);
         await expect.poll(lastSeen).toContain('shop-2 has not worked again');

@@ -49,19 +49,12 @@ describe('a client that leaves its work to another', () => {
   });
 
   it.each([
-    [[...SHARED, ...OTHER, 'SUB $SRV.PING.shop.a 5\r\n'], false],
+    [[...SHARED, BROADCAST], true],
+    [[...SHARED, ...OTHER.slice(1), 'SUB $SRV.PING.shop.a 5\r\n'], false],
     [[...SHARED, ...OWN], true],
   ])('may be needed for requests after %j: %s', (sent, is) => {
     const work = new SharedWork([observerOf([...SHARED, BROADCAST])]);
     expect(observerOf(sent).listensBeside(work)).toBe(is);
-  });
-
-  it('may be needed for a subject without a group while the other has only started', () => {
-    const work = new SharedWork([observerOf([])]);
-    expect([SHARED, [BROADCAST]].map((sent) => observerOf(sent).listensBeside(work))).toEqual([
-      false,
-      true,
-    ]);
   });
 });
 

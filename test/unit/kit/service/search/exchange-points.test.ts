@@ -150,6 +150,15 @@ it.each([2, 3, 4])('the last of %i messages loses its request once', (count) => 
   expect(goal!.points.filter(({ nth }) => nth === count)).toHaveLength(1);
 });
 
+it.each([
+  [{}, [{ nth: 8, hold: 0 }]],
+  [{ recoverWithin: '5s' }, []],
+])('the last message meets an outage, unless a recovery has to follow: %j', (options, points) => {
+  const baseline = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])));
+  const [goal] = forOutages({ baseline, options, prng: createPrng(1) }) as Goal[];
+  expect(goal!.points.slice(1)).toMatchObject(points);
+});
+
 it('a poll outside the handlers gets an orderly close too', () => {
   const prng = createPrng(1);
   const setting = { baseline: baselineOf(trialOf([50], 450, prng)), options: {}, prng };
