@@ -80,6 +80,7 @@ export class Passage {
   #onRequest(piece: Buffer): boolean {
     if (this.#caller === null) return true;
     const { service, dependency, process, exchanges } = this.#caller;
+    if (process.isKilled) return false;
     // Some requests get no response, such as a line of a log. Their exchange ends with their message.
     const isOver = this.#answeredMs === 0 || this.#message?.finishedMs !== null;
     const isNext = isOver && this.#message !== process.inHand.current;

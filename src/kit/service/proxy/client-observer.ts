@@ -202,6 +202,7 @@ export class ClientObserver implements ConnectionObserver {
   /** The process was killed, so nothing more passes on its connections. */
   onKill(): void {
     this.#process.isEnded = true;
+    this.#process.isKilled = true;
     for (const connection of this.#connections) connection.silence();
   }
 

@@ -26,6 +26,8 @@ export class ClientProcess {
   /** Its connections to dependencies on which a request has no response yet. */
   readonly asking = new Set<object>();
   isEnded = false;
+  /** An armed fault has sent it SIGKILL, so what still comes from it is lost. */
+  isKilled = false;
   /** How many pull requests it has sent. */
   pulls = 0;
   /** The messages that have no response yet, and until when it may retry them. */

@@ -51,6 +51,18 @@ it('a dependency gets every byte, also after the service has ended its half', as
   expect((await buffer(connectTo(address).end(bytes))).equals(bytes)).toBe(true);
 });
 
+it('after an armed kill, no further request of the process reaches a dependency', async () => {
+  await using echo = await openEcho();
+  await using test = setUp();
+  const shared = await test.outside.addDependency(`127.0.0.1:${echo.port}`, {});
+  const observer = new ClientObserver(test.traffic, 'shop');
+  const socket = connectTo((await test.outside.wire('shop', observer)).rewrite(shared));
+  socket.write('before');
+  await once(socket, 'readable');
+  observer.onKill();
+  expect(await text(socket.end('after'))).toBe('before');
+});
+
 it("exchanges belong to the instance that got the address, and the test's own to none", async () => {
   await using echo = await openEcho();
   await using test = setUp();
