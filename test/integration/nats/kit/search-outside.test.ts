@@ -173,7 +173,7 @@ onServers('the search outside NATS', () => {
         [
           all,
           all,
-          all,
+          all.flatMap((place) => [place, place]),
           'ready',
           'idle',
           IDS.map(() => 'test'),
@@ -187,7 +187,7 @@ onServers('the search outside NATS', () => {
           .map((place) => `${place} passed`),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 30: /.test(line))).toHaveLength(30);
+      expect(progress.filter((line) => /^\d+ of 34: /.test(line))).toHaveLength(34);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 
