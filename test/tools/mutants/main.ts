@@ -48,6 +48,8 @@ async function run(flags: Flags): Promise<number> {
   const oneIn = parseCount('--one-in', flags.oneIn, { min: 1 });
   const from = parseCount('--from', flags.from, { min: 0, max: oneIn - 1 });
   const wanted = new Set([...chosen(flags.only)].filter((_, at) => at % oneIn === from));
+  if (wanted.size === 0)
+    throw usageError('--from', flags.from, 'a position below the number of chosen mutants');
   const abort = new AbortController();
   const { signal } = abort;
   const limitMs =

@@ -54,9 +54,13 @@ export async function setAside(
     throw new LockstepError('harness', 'it could not be injected: the consumers gave no state');
   }
   for (const instance of needed) admits.get(instance)!();
-  const areBack = (): boolean => needed.every((instance) => instance.server() !== null);
-  await poll(FOR_A_CONNECTION, () => parts.signal.aborted || areBack());
+  await untilConnected(needed, parts.signal);
   return end;
+}
+
+/** @internal */
+export async function untilConnected(all: readonly Service[], signal: AbortSignal): Promise<void> {
+  await poll(FOR_A_CONNECTION, () => signal.aborted || all.every((each) => each.server() !== null));
 }
 
 /**

@@ -4,10 +4,9 @@ import { INBOX } from '../proxy/client-observer.js';
 import type { Service } from '../service.js';
 import { untilPulling } from './idleness.js';
 import { siblingsOf, type Injection, type Proof } from './injection.js';
-import { SPREADS_WITHIN_MS } from './set-aside.js';
+import { SPREADS_WITHIN_MS, untilConnected } from './set-aside.js';
 import { isForTeam, teamSituation } from './team-points.js';
 
-const FOR_A_CONNECTION = { withinMs: 30_000, everyMs: 10 };
 /** Short, because a subscription may never come back. The trials with `alone` find that bug. */
 const FOR_ITS_SUBSCRIPTIONS = { withinMs: 3_000, everyMs: 10 };
 
@@ -20,7 +19,7 @@ export function returnOf({ service, services, parts }: Injection): () => Promise
   const { signal } = parts;
   const before = subscriptionsOf(service);
   return async () => {
-    await poll(FOR_A_CONNECTION, () => signal.aborted || service.server() !== null);
+    await untilConnected([service], signal);
     await poll(FOR_ITS_SUBSCRIPTIONS, () => signal.aborted || subscriptionsOf(service) >= before);
     await untilPulling([service, ...siblingsOf(service, services)], parts);
     await passes(SPREADS_WITHIN_MS, signal);

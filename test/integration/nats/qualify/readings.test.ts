@@ -533,8 +533,7 @@ onServers('the readings of a stream', () => {
     const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
     const { summary } = await runHarmed({ streams, faults });
     expect(summary.verdict).toBe('held');
-    // On a busy machine a request can fail after the election, which a pass rightly names.
-    for (const topic of [OUTAGES.none, OUTAGES.leader])
+    for (const topic of Object.values(OUTAGES))
       expect(summary.notTestedByStream['S']).not.toContain(topic);
   });
 
