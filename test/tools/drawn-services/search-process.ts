@@ -15,7 +15,8 @@ export interface Measured extends Answer {
 const PROGRAM = fileURLToPath(new URL('search-one.js', import.meta.url));
 /** The shell outlives SIGTERM. Its `times` includes all descendants, which Node cannot measure. */
 const TIMED = 'trap : TERM; "$@"; times >&3';
-const LIMIT_MS = 40 * 60_000;
+/** A service with three kinds of message and a slow handler has about 300 points. */
+const LIMIT_MS = 75 * 60_000;
 /** From SIGTERM to SIGKILL. */
 const GRACE_MS = 30_000;
 
