@@ -82,6 +82,11 @@ export class Disturbances {
     return maxOf(Array.from(this.#upsets.values(), ({ fromMs }) => fromMs));
   }
 
+  /** Whether a fault that lasts is going on. */
+  get isInEffect(): boolean {
+    return [...this.#upsets.values()].some(({ untilMs }) => untilMs === Infinity);
+  }
+
   /** The servers that are down, frozen or cut off now. */
   get absent(): string[] {
     return [...this.#upsets.values()].flatMap(({ untilMs, absence }) =>

@@ -103,7 +103,7 @@ export class FaultSchedule {
     const { plan, bed, admin, monitor, streams, disturbances, onEvent } = options;
     this.#options = options;
     for (const fault of plan.faults) this.#progress.set(fault.id, progressOf(fault));
-    this.#mixedLeaders = new MixedLeaders([...streams.values()], admin);
+    this.#mixedLeaders = new MixedLeaders([...streams.values()], admin, disturbances);
     const isReplicated = (name: string): boolean => replicasOf(streams.get(name)!.config) > 1;
     this.#injector = new ServerInjector({
       seed: plan.seed,
@@ -181,27 +181,31 @@ export class FaultSchedule {
   }
 
   async #upgradeInTurn(progress: Progress, signal: AbortSignal): Promise<void> {
-    const { plan, streams, disturbances } = this.#options;
     const earlier = [...this.#upgrades];
     this.#upgrades.push(progress);
     const isOver = ({ decidedMs, atMs, overMs }: Progress): boolean =>
       decidedMs !== null && (atMs === null || overMs !== null);
     await until(() => earlier.every(isOver), signal);
-    const lastMs = earlier.findLast(({ overMs }) => overMs !== null)?.overMs ?? this.#now();
-    if (earlier.length > 0) {
-      await untilWorking(
-        [...streams.values()],
-        {
-          limits: plan.stallAtMostMs,
-          disturbances,
-          upgradedMs: Date.now() - (this.#now() - lastMs),
-        },
-        signal,
-      );
-      const upgraded = earlier.flatMap(({ outcome }) => outcome.server ?? []);
-      if (!signal.aborted) await this.#mixedLeaders.look(upgraded);
-    }
+    if (earlier.length > 0) await this.#workTogether(earlier, signal);
     if (!signal.aborted) await this.#inject(progress);
+  }
+
+  /** Waits for work between two upgrades, and again if a leader has to move to the new version. */
+  async #workTogether(earlier: readonly Progress[], signal: AbortSignal): Promise<void> {
+    const { plan, streams, disturbances, onEvent } = this.#options;
+    const upgraded = earlier.flatMap(({ outcome }) => outcome.server ?? []);
+    const work = async (own: readonly TestedStream[], upgradedMs: number): Promise<void> => {
+      await untilWorking(own, { limits: plan.stallAtMostMs, disturbances, upgradedMs }, signal);
+      if (!signal.aborted) await this.#mixedLeaders.look(upgraded);
+    };
+    const lastMs = earlier.findLast(({ overMs }) => overMs !== null)?.overMs ?? this.#now();
+    await work([...streams.values()], Date.now() - (this.#now() - lastMs));
+    const all = plan.faults.filter(({ action }) => action.kind === 'upgrade');
+    const isLast = earlier.length === all.length - 1;
+    if (!(await this.#mixedLeaders.move(upgraded, isLast, signal))) return;
+    onEvent({ kind: 'note', text: 'lockstep has asked leaders of the old version to step down' });
+    const working = [...streams.values()].filter(({ mixedStalls }) => mixedStalls.length === 0);
+    await work(working, Date.now());
   }
 
   async #inject(progress: Progress): Promise<void> {

@@ -1,35 +1,86 @@
-/** An upgraded server returns as a follower. So it is left to chance whether the new version leads while others run the old one. */
+/** An upgraded server returns as a follower, so lockstep has it lead while others still run the old version. */
 import type { Json } from '../base/json.js';
+import { poll } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { placementOf } from '../nats/jetstream/descriptions.js';
 import { replicasOf } from './config.js';
+import type { Disturbances } from './disturbances.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_LEADER } from './untested.js';
+
+/** Servers before 2.11 take no preferred leader, so one may hand over to another old one. */
+const STEP_DOWNS = { withinMs: 20_000, everyMs: 1_000 };
 
 /** The replicas of a stream, or of one of its consumers. */
 interface Group {
   readonly stream: TestedStream;
   readonly info: () => Promise<Json>;
+  readonly stepDown: () => Promise<void>;
+}
+
+/** The servers of a group that has a leader. */
+interface Members {
+  readonly isLeaderNew: boolean;
+  /** How many run each version. */
+  readonly old: number;
+  readonly fresh: number;
 }
 
 export class MixedLeaders {
   readonly #streams: readonly TestedStream[];
   readonly #admin: JetStreamAdmin;
-  /** Those that no upgraded server was seen to lead; null: no upgrade has waited for another. */
+  readonly #disturbances: Disturbances;
+  /** Those in which no upgraded server was seen to lead an old one; null: no upgrade has waited for another. */
   #open: Group[] | null = null;
 
-  constructor(streams: readonly TestedStream[], admin: JetStreamAdmin) {
+  constructor(streams: readonly TestedStream[], admin: JetStreamAdmin, disturbances: Disturbances) {
     this.#streams = streams;
     this.#admin = admin;
+    this.#disturbances = disturbances;
   }
 
-  /** Call it at the end of the wait between two upgrades. */
+  /** Call it at the end of a wait between two upgrades. */
   async look(upgraded: readonly string[]): Promise<void> {
     const open = this.#open ?? this.#groups();
-    const infos = await Promise.all(open.map(({ info }) => info().catch(() => null)));
-    this.#open = open.filter(
-      (_, at) => !upgraded.includes(placementOf(infos[at] ?? {}).leader ?? ''),
-    );
+    const members = await Promise.all(open.map((group) => membersOf(group, upgraded)));
+    const isMet = ({ isLeaderNew, old, fresh }: Members): boolean =>
+      old + fresh === 1 || (isLeaderNew && old > 0);
+    this.#open = open.filter((_, at) => members[at] === null || !isMet(members[at]!));
+  }
+
+  /**
+   * Makes the old leaders step down whose last chance that is. True: one was asked, so the work has to be awaited again.
+   *
+   * @param isLast  only one upgrade is left
+   */
+  async move(
+    upgraded: readonly string[],
+    isLast: boolean,
+    signal: AbortSignal,
+    times = STEP_DOWNS,
+  ): Promise<boolean> {
+    let wasAsked = false;
+    const isDue = (members: Members): boolean =>
+      !members.isLeaderNew && members.fresh > 0 && (isLast || members.old === 1);
+    const isSettled = async (group: Group): Promise<boolean> => {
+      const { name, mixedStalls } = group.stream;
+      // Beside another fault, a step-down could be to blame for what that one is meant to show.
+      if (signal.aborted || mixedStalls.length > 0 || this.#disturbances.isInEffect) return true;
+      const members = await membersOf(group, upgraded);
+      if (members === null) return false;
+      if (!isDue(members)) return true;
+      wasAsked = true;
+      const fromMs = Date.now();
+      this.#disturbances.upset(`${MIXED_LEADER} ${name} ${fromMs}`, fromMs, false, {
+        streams: [name],
+      });
+      // The next look shows whether it has worked.
+      await group.stepDown().catch(() => undefined);
+      this.#disturbances.attempt({ fromMs, untilMs: Date.now() });
+      return false;
+    };
+    await Promise.all((this.#open ?? []).map((group) => poll(times, () => isSettled(group))));
+    return wasAsked;
   }
 
   noteUnmet(): void {
@@ -37,13 +88,28 @@ export class MixedLeaders {
   }
 
   #groups(): Group[] {
+    const admin = this.#admin;
     const replicated = this.#streams.filter(({ config }) => replicasOf(config) > 1);
     return replicated.flatMap((stream) => [
-      { stream, info: () => this.#admin.streamInfo(stream.name) },
+      {
+        stream,
+        info: () => admin.streamInfo(stream.name),
+        stepDown: () => admin.stepDown(stream.name, null),
+      },
       ...stream.consumers.map(({ name }) => ({
         stream,
-        info: () => this.#admin.consumerInfo(stream.name, name),
+        info: () => admin.consumerInfo(stream.name, name),
+        stepDown: () => admin.stepDownConsumer(stream.name, name),
       })),
     ]);
   }
+}
+
+/** Null: it has no leader, or gives no answer. */
+async function membersOf({ info }: Group, upgraded: readonly string[]): Promise<Members | null> {
+  const { leader, followers } = placementOf(await info().catch(() => ({})));
+  if (leader === null) return null;
+  const servers = [leader, ...followers.map(({ server }) => server)];
+  const old = servers.filter((server) => !upgraded.includes(server)).length;
+  return { isLeaderNew: upgraded.includes(leader), old, fresh: servers.length - old };
 }

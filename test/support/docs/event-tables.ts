@@ -183,7 +183,7 @@ const OF_SURROUNDINGS = {
   },
   handedOut: { about: 'everything that the origin holds was handed out at least once', fields: {} },
   note: {
-    about: 'a remark on the origin',
+    about: 'a remark on the origin, or on a step-down between two upgrades',
     fields: { text: 'one line', held: 'of a resumed run: what its replicas held at the start' },
   },
   late: {

@@ -1,57 +1,115 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { MixedLeaders } from '../../../src/qualify/mixed-leaders.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import { MIXED_LEADER } from '../../../src/qualify/untested.js';
 
-/** At each wait: the leaders of the stream and of its consumer. Null: no answer. n1 is upgraded first, then n2. */
-type Leaders = readonly [stream: string | null, consumer: string];
+/** The numbers of its servers, the leader's first. Empty: it gives no answer. */
+type Group = string;
 
-it.each<[number, Leaders[], boolean]>([
-  [
-    3,
-    [
-      ['n3', 'n1'],
-      ['n2', 'n3'],
-    ],
-    false,
-  ],
-  [
-    3,
-    [
-      ['n2', 'n1'],
-      ['n3', 'n1'],
-    ],
-    true,
-  ],
-  [
-    3,
-    [
-      ['n1', 'n3'],
-      ['n1', 'n3'],
-    ],
-    true,
-  ],
-  [3, [[null, 'n1']], true],
-  [3, [], false],
-  [1, [['n3', 'n3']], false],
-])('a stream of %i replicas with the leaders %j is named: %s', async (replicas, waits, isNamed) => {
-  const config = { num_replicas: replicas };
-  const stream = { name: 'S', config, consumers: [{ name: 'books' }], untested: [] as string[] };
-  let now: Leaders;
-  const infoOf = (leader: string | null): Promise<object> =>
-    leader === null
-      ? Promise.reject(new Error('no answer'))
-      : Promise.resolve({ cluster: { leader } });
-  const admin = { streamInfo: () => infoOf(now[0]), consumerInfo: () => infoOf(now[1]) };
+const { signal } = new AbortController();
+
+/** A leader that steps down hands over to the next server of its group. */
+function clusterOf(ofStream: Group, ofConsumer: Group) {
+  const groups = { stream: ofStream, consumer: ofConsumer };
+  const infoOf = (kind: keyof typeof groups) => (): Promise<object> => {
+    const [leader, ...others] = Array.from(groups[kind], (digit) => `n${digit}`);
+    if (leader === undefined) return Promise.reject(new Error('no answer'));
+    return Promise.resolve({ cluster: { leader, replicas: others.map((name) => ({ name })) } });
+  };
+  const stepDownOf = (kind: keyof typeof groups) =>
+    vi.fn(() => Promise.resolve((groups[kind] = groups[kind].slice(1) + groups[kind].charAt(0))));
+  const admin = {
+    streamInfo: infoOf('stream'),
+    consumerInfo: infoOf('consumer'),
+    stepDown: stepDownOf('stream'),
+    stepDownConsumer: stepDownOf('consumer'),
+  };
+  const stream = {
+    name: 'S',
+    config: { num_replicas: ofStream.length === 1 ? 1 : 3 },
+    consumers: [{ name: 'books' }],
+    untested: [] as string[],
+    mixedStalls: [] as object[],
+  };
+  const disturbances = new Disturbances();
   const leaders = new MixedLeaders(
     [stream as unknown as TestedStream],
     admin as unknown as JetStreamAdmin,
+    disturbances,
   );
-  for (const [at, each] of waits.entries()) {
-    now = each;
-    await leaders.look(['n1', 'n2'].slice(0, at + 1));
-  }
-  leaders.noteUnmet();
-  expect(stream.untested).toEqual(isNamed ? [MIXED_LEADER] : []);
+  const move = async (upgraded: string[], isLast: boolean, withinMs = 60_000): Promise<boolean> => {
+    await leaders.look(upgraded);
+    const moved = await leaders.move(upgraded, isLast, signal, { withinMs, everyMs: 1 });
+    await leaders.look(upgraded);
+    leaders.noteUnmet();
+    return moved;
+  };
+  return { groups, admin, stream, disturbances, leaders, move };
+}
+
+describe('a pass', () => {
+  // The servers are upgraded in the order of their numbers.
+  it.each<[string[], boolean]>([
+    [['312 132', '213 312'], false],
+    [['213 132', '312 132'], true],
+    [['132 312', '132 312'], true],
+    [[' 132'], true],
+    [['132 3'], false],
+    [['312 312', '312 312', '123 123'], true],
+    [['3 3'], false],
+  ])('names a stream and a consumer with the groups %j: %s', async (waits, isNamed) => {
+    const pairs = waits.map((each) => each.split(' ') as [Group, Group]);
+    const { groups, stream, leaders } = clusterOf(...pairs[0]!);
+    for (const [at, [ofStream, ofConsumer]] of pairs.entries()) {
+      Object.assign(groups, { stream: ofStream, consumer: ofConsumer });
+      await leaders.look(['n1', 'n2', 'n3'].slice(0, at + 1));
+    }
+    leaders.noteUnmet();
+    expect([...new Set(stream.untested)]).toEqual(isNamed ? [MIXED_LEADER] : []);
+  });
+
+  it('does not name it after a single upgrade', () => {
+    const { stream, leaders } = clusterOf('312', '312');
+    leaders.noteUnmet();
+    expect(stream.untested).toEqual([]);
+  });
+});
+
+describe('an old leader', () => {
+  it.each<[Group, string[], boolean, Group]>([
+    ['312', ['n1', 'n2'], true, '123'],
+    ['312', ['n1', 'n2'], false, '123'],
+    ['321', ['n1'], true, '132'],
+    ['321', ['n1'], false, '321'],
+    ['345', ['n1', 'n2'], true, '345'],
+    ['132', ['n1', 'n2'], true, '132'],
+  ])('of %s with %j upgraded, before the last upgrade: %s, makes %s', async (...row) => {
+    const [before, upgraded, isLast, after] = row;
+    const { groups, move, disturbances } = clusterOf(before, before);
+    expect(await move(upgraded, isLast)).toBe(before !== after);
+    expect(groups).toEqual({ stream: after, consumer: after });
+    expect(disturbances.isUpset(0, Infinity)).toBe(before !== after);
+  });
+
+  it('stays while another fault lasts', async () => {
+    const { stream, move, disturbances } = clusterOf('312', '123');
+    disturbances.upset('freeze', 0, true);
+    expect(await move(['n1', 'n2'], true)).toBe(false);
+    expect(stream.untested).toEqual([MIXED_LEADER]);
+  });
+
+  it('stays after a stall', async () => {
+    const { stream, move } = clusterOf('312', '123');
+    stream.mixedStalls.push({});
+    expect(await move(['n1', 'n2'], true)).toBe(false);
+  });
+
+  it('that refuses to step down is named', async () => {
+    const { stream, admin, move } = clusterOf('312', '123');
+    admin.stepDown.mockRejectedValue(new Error('refused'));
+    await move(['n1', 'n2'], true, 5);
+    expect(stream.untested).toEqual([MIXED_LEADER]);
+  });
 });

@@ -7,6 +7,7 @@ import { findServer } from '../../../../src/nats/servers/binary.js';
 import type { Comparison } from '../../../../src/qualify/report/compare.js';
 import type { StreamsSweepSummary } from '../../../../src/qualify/report/sweep.js';
 import type { StreamsSummary } from '../../../../src/qualify/run.js';
+import { MIXED_LEADER } from '../../../../src/qualify/untested.js';
 import { lockstep, type Ended } from '../../../support/cli.js';
 import { blockOf, shapeOf } from '../../../support/docs/blocks.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -129,10 +130,11 @@ onServers('streams on servers', () => {
     async () => {
       const flags = ['--nats-server', WITH_8152!, '--upgrade-to', FIXED!];
       const { json } = await run('nats/rolling-upgrade', ...flags);
-      const { verdict, faults, streams, endedOn } = json as StreamsSummary;
+      const { verdict, faults, streams, endedOn, notTestedByStream } = json as StreamsSummary;
       expect(faults.map(({ server }) => server)).toEqual(['n1', 'n2', 'n3']);
       expect(endedOn).toEqual({ n1: '2.14.1', n2: '2.14.1', n3: '2.14.1' });
       expect(streams.map(({ servers }) => servers.length)).toEqual([3, 3, 1, 3, 3]);
+      expect(Object.values(notTestedByStream).flat()).not.toContain(MIXED_LEADER);
       expect(verdict).toBe('held');
     },
   );
