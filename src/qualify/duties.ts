@@ -37,6 +37,8 @@ export interface Due extends Attempt {
   readonly staysDue?: boolean;
   /** Of such a message. */
   readonly seq?: number | null;
+  /** Of a message of the load: when it was acknowledged, if it was. */
+  readonly answeredMs?: number;
   /** Of a message of the load: whether it was refused as too large, or for a full stream. */
   readonly isOverLimit?: boolean;
 }
@@ -145,7 +147,8 @@ function loadOf(
     if (!known.has(subject)) own.push('on a new subject');
     if (isByServer && through !== undefined) own.push(`${THROUGH}${through}`);
     known.add(subject);
-    const attempt = { atMs: sentMs, hasFailed, isOverLimit: overLimit.has(message) };
+    const answeredMs = message.acknowledgedMs ?? sentMs;
+    const attempt = { atMs: sentMs, answeredMs, hasFailed, isOverLimit: overLimit.has(message) };
     for (const part of sizes.has(size) ? own : ofOthers)
       getOrInsert(parts, part, () => []).push(attempt);
   }

@@ -328,8 +328,10 @@ export class FaultSchedule {
   }
 
   #deposedBy(progress: Progress): string[] {
-    return ledByCutOff(progress).filter((name) => {
-      const leader = this.#options.monitor.leaderOf(name);
+    const { monitor, disturbances } = this.#options;
+    const returned = progress.cutOff.filter((server) => !disturbances.absent.includes(server));
+    return ledByCutOff({ ...progress, cutOff: returned }).filter((name) => {
+      const leader = monitor.leaderOf(name);
       return leader !== null && !progress.cutOff.includes(leader);
     });
   }
@@ -340,8 +342,11 @@ export class FaultSchedule {
     if (event.kind === 'harness') onError(new LockstepError('harness', event.reason));
     if (event.kind !== 'exit') return;
     const server = bed.serverOf(event.slot);
-    for (const progress of this.#progress.values())
+    for (const progress of this.#progress.values()) {
+      const isThawed = progress.outcome.kind === 'freeze' && progress.cutOff.includes(server);
       progress.cutOff = progress.cutOff.filter((each) => each !== server);
+      if (isThawed) this.#end(progress, event.atMs);
+    }
     monitor.erased(server, 'memory');
     const {
       fault,
@@ -363,19 +368,16 @@ export class FaultSchedule {
     const server = slot === null ? null : bed.serverOf(slot);
     const lane = server ?? outcome.on ?? (links === undefined ? 'cluster' : null);
     onEvent({ ...event, fault: outcome.kind, slot: lane }, this.#now() - atMs);
-    const holds = outcome.kind === 'freeze' || outcome.kind === 'partition';
     if (state === 'healed') {
-      if (progress.atMs !== null) outcome.forMs ??= Math.round(atMs - progress.atMs);
-      if (holds) outcome.deposed ??= this.#deposedBy(progress);
       progress.overMs ??= atMs;
-      disturbances.release(id, Date.now());
+      this.#end(progress, atMs);
       return;
     }
     Object.assign(progress, { status: state, decidedMs: atMs });
     if (state === 'installed') {
       progress.atMs = atMs;
       const fromMs = Date.now() - (this.#now() - atMs);
-      if (holds) disturbances.hold(id, fromMs);
+      if (holds(outcome)) disturbances.hold(id, fromMs);
       progress.cutOff = (links?.outvoted ?? (slot === null ? [] : [slot])).map((each) =>
         bed.serverOf(each),
       );
@@ -390,6 +392,15 @@ export class FaultSchedule {
     if (links !== undefined) outcome.links = links.text;
     const roles = progress.roles.get(server ?? '') ?? {};
     Object.assign(outcome, { status: state, atMs: Math.round(atMs), server, roles, reason });
+  }
+
+  /** A freeze or a partition ends once. For a freeze, the end of its process can come before its own. */
+  #end(progress: Progress, atMs: number): void {
+    const { outcome } = progress;
+    if (outcome.deposed !== undefined) return;
+    if (progress.atMs !== null) outcome.forMs ??= Math.round(atMs - progress.atMs);
+    this.#options.disturbances.release(outcome.id, Date.now());
+    if (holds(outcome)) outcome.deposed = this.#deposedBy(progress);
   }
 
   /** Updates the streams that have not taken the changes yet. True: all have now. */
@@ -448,8 +459,12 @@ function absenceOf(progress: Progress): Absence | undefined {
   return isClean ? { servers: cutOff, isPartition: true, led } : undefined;
 }
 
-function lasts({ kind }: FaultOutcome): boolean {
-  return kind === 'freeze' || kind === 'partition' || factsOf(kind).ends !== undefined;
+function holds({ kind }: FaultOutcome): boolean {
+  return kind === 'freeze' || kind === 'partition';
+}
+
+function lasts(outcome: FaultOutcome): boolean {
+  return holds(outcome) || factsOf(outcome.kind).ends !== undefined;
 }
 
 function subjectOf({ action, streams }: StreamFaultPlan): Pick<FaultOutcome, 'on' | 'consumer'> {

@@ -244,7 +244,9 @@ function lastOutage(configs: readonly StreamConfig[], prng: Prng): StreamFault[]
 
 /** Meets every stream, wherever the servers have placed it. */
 function eachInTurn({ prng, servers }: Cluster, isVolatile: boolean): StreamFault[] {
-  const firstMs = prng.between('turns', BEGINS_MS.min, BEGINS_MS.max);
+  // A server that the last outage has taken would miss its turn.
+  const latestMs = Math.min(BEGINS_MS.max, LAST_AT_MS - servers * TURN_MS);
+  const firstMs = prng.between('turns', BEGINS_MS.min, latestMs);
   const lasts = `${TURN_MS / 2}ms`;
   return slotsOf(servers).map((slot, turn) => ({
     ...(isVolatile ? { freeze: slot, for: lasts } : { kill: slot, restartAfter: lasts }),

@@ -1,5 +1,5 @@
 /** A stream that keeps a majority of its replicas has to work while the other servers are away. */
-import { getOrInsert } from '../base/collections.js';
+import { getOrInsert, minOf } from '../base/collections.js';
 import { poll } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
 import type { Disturbances, Outage, Span } from './disturbances.js';
@@ -12,7 +12,6 @@ import {
   partsIn,
   recurringIn,
   removalsIn,
-  startOf,
   unexplainedIn,
   type Part,
 } from './lapses.js';
@@ -73,12 +72,13 @@ function workIn(stream: TestedStream, outage: Outage): Part[] {
   return partsIn(dutiesIn(outage, duties, null), spanOf(outage));
 }
 
-/** In a short outage, only a success shows that the election is over. */
+/** In a short outage, only a success shows that the election is over. A request can have waited for that. */
 function electedMsOf({ attempts }: Part, { fromMs }: Span, earliestMs = 0): number {
   const successes = attempts.filter(
     ({ atMs, hasFailed }) => !hasFailed && atMs >= fromMs + GONE_AFTER_MS,
   );
-  return Math.min(fromMs + ELECTED_WITHIN_MS, Math.max(startOf(successes), earliestMs));
+  const firstMs = minOf(successes.map(({ atMs, answeredMs = atMs }) => answeredMs));
+  return Math.min(fromMs + ELECTED_WITHIN_MS, Math.max(firstMs, earliestMs));
 }
 
 /** Whether each kind of steady work has succeeded, and nothing is still failing at the end. */
@@ -101,6 +101,17 @@ function hasWorked(stream: TestedStream, outage: Outage): boolean {
     span.untilMs > goneMs &&
     !dutiesOf(stream, () => Infinity).wasBehindAt(span.untilMs) &&
     workIn(stream, outage).every(works)
+  );
+}
+
+/** A copy or a consumer that was sent nothing has not failed, and has not shown that it works either. */
+function wasUsed(stream: TestedStream, outage: Outage): boolean {
+  const goneMs = outage.fromMs + GONE_AFTER_MS;
+  return workIn(stream, outage).every(
+    ({ attempts, isSteady, kind }) =>
+      isSteady !== true ||
+      kind !== undefined ||
+      attempts.some(({ atMs, hasFailed }) => !hasFailed && atMs >= goneMs),
   );
 }
 
@@ -127,8 +138,10 @@ export function untestedInOutages(stream: TestedStream, disturbances: Disturbanc
   const all = outagesOf(stream, disturbances);
   const worked = all.filter((outage) => hasWorked(stream, outage));
   const proofs = worked.filter(
-    ({ servers, isPartition }) =>
-      !isPartition && servers.some((server) => stream.watch.sightings.has(server)),
+    (outage) =>
+      !outage.isPartition &&
+      outage.servers.some((server) => stream.watch.sightings.has(server)) &&
+      wasUsed(stream, outage),
   );
   const hasFailed = all.some(
     (each) =>

@@ -65,6 +65,9 @@ export const OUTAGES = {
   leader: 'work without the leader',
   failing: 'some work in an outage',
 } as const;
+const FOLLOWERS_CONTENT = 'the content of the followers';
+/** A run with one replica names none of these, and does not test them either. */
+const OF_REPLICAS = [DEPOSING, OUTAGES.none, OUTAGES.leader, FOLLOWERS_CONTENT, MIXED_LEADER];
 const LEFT_OUT = 'left out of the scenario';
 /** These topics go without saying if all the others are open too. */
 const IMPLIED_BY = new Map([
@@ -177,6 +180,7 @@ export function untestedOf(
     const configs: Json[] = [config];
     for (const { action } of faults.map(({ id }) => planned.get(id)!))
       if (action.kind === 'update') configs.push({ ...configs.at(-1), ...action.changes });
+    const isReplicated = configs.some((each) => replicasOf(each) > 1);
     const wasDeposed = faults.some(({ deposed }) => deposed?.includes(name));
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
@@ -190,14 +194,12 @@ export function untestedOf(
       ),
       ...idle.map(({ id }) => `the update ${id} (it changed nothing)`),
       isAlone && SINGLE_REPLICA,
-      replicasOf(config) > 1 && !wasDeposed && DEPOSING,
+      isReplicated && !wasDeposed && DEPOSING,
       ...(noted.get(name) ?? []),
       (result?.servers.length ?? 0) === 0 && SKIPPABLE.content,
       (result?.symptoms.length ?? 0) > 0 && SKIPPABLE.behindSymptoms,
-      (isQueue(config) || result?.matched === 0) &&
-        replicasOf(config) > 1 &&
-        'the content of the followers',
-      !hasFollowerStates && read.length > 0 && replicasOf(config) > 1 && "the consumers' followers",
+      (isQueue(config) || result?.matched === 0) && isReplicated && FOLLOWERS_CONTENT,
+      !hasFollowerStates && read.length > 0 && isReplicated && `${CONSUMER_KEY}followers`,
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
       hasHeld && read.some(({ missed }) => missed > 0) && SKIPPED,
       hasHeld && read.some(({ repeated }) => repeated > 0) && REPEATED,
@@ -227,10 +229,10 @@ export function untestedByAll(runs: Iterable<Untested>): Untested {
     for (const [stream, own] of run) {
       // A run that has not read a stream has not made its later checks either.
       const topics = own.includes(SKIPPABLE.content) ? [...own, SKIPPABLE.afterStall] : own;
-      const open = (common.get(stream) ?? topics).filter(
-        (each) => topics.includes(each) || holdsForAll(each),
-      );
-      common.set(stream, [...new Set([...open, ...topics.filter(holdsForAll)])]);
+      const earlier = common.get(stream) ?? topics;
+      const isOpen = (topic: string): boolean =>
+        holdsForAll(topic) || (leavesOpen(earlier, topic) && leavesOpen(topics, topic));
+      common.set(stream, [...new Set([...earlier, ...topics])].filter(isOpen));
     }
   }
   for (const [stream, topics] of common) {
@@ -242,6 +244,10 @@ export function untestedByAll(runs: Iterable<Untested>): Untested {
     );
   }
   return common;
+}
+
+function leavesOpen(topics: readonly string[], topic: string): boolean {
+  return topics.includes(topic) || (topics.includes(SINGLE_REPLICA) && OF_REPLICAS.includes(topic));
 }
 
 /** A run that does not name a feature has a stream without it, and none makes up for the failures of another. */

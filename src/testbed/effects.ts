@@ -97,7 +97,12 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
   reload: {
     how: 'Sends SIGHUP.',
     notExternal: NO_PROCESS,
-    apply: (_, context) => serverOf(context).reload(),
+    async apply(_, context) {
+      const server = serverOf(context);
+      if (!server.isUp || server.isInTransition) return false;
+      await server.reload();
+      return true;
+    },
   },
   stop: {
     how: 'Sends SIGTERM, or SIGUSR2 for a lame duck.',

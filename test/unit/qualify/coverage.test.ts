@@ -272,6 +272,18 @@ describe('not tested', () => {
       expect(untestedByAll(order).get('A')).toEqual([MIXED_WORK]);
   });
 
+  it('by several runs includes what one with a single replica cannot have tested', () => {
+    const runs = [A, { config: { name: 'A' } }].map((stream) => untested([stream], []));
+    for (const order of [runs, runs.toReversed()])
+      expect(untestedByAll(order).get('A')).toContain('two leaders at once');
+    expect(untestedByAll([runs[1]!, runs[1]!]).get('A')).not.toContain('two leaders at once');
+  });
+
+  it('includes the replication of a stream that was scaled up', () => {
+    const topics = untested([B], [[{ update: { num_replicas: 3 } }, 'B']]).get('B');
+    expect(topics).toContain('two leaders at once');
+  });
+
   it('by several runs is what none of them tested', () => {
     const runs = [{ kill: 'r1' }, { freeze: 'r1' }].map((fault) => untested([A], [[fault, 'A']]));
     const topics = untestedByAll(runs).get('A')!;

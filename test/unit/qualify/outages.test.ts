@@ -251,6 +251,22 @@ it('a message that is acknowledged only after the return is no work in the outag
   expect(untestedInOutages(stream, disturbedBy([['n2', 10, 14]]))).toEqual(NONE);
 });
 
+it('a message that waits for the election does not date it', () => {
+  const stream = streamOf({ load: [12, 17] });
+  stream.ledger.messages[11]!.acknowledgedMs = 16 * SECOND;
+  expect(untestedInOutages(stream, disturbedBy([['n2', 10, 40]]))).toEqual([]);
+});
+
+it('a copy whose origin stores nothing has not worked', () => {
+  const [origin, copy] = [streamOf({ load: [10, 14] }), streamOf()];
+  const reports = origin.ledger.messages.flatMap(({ seq, sentMs }) =>
+    seq === null ? [] : { first: 1, last: seq, messages: seq, atMs: sentMs },
+  );
+  (copy.watch.sightings as Map<string, unknown>).set('n1', reports);
+  Object.assign(copy, { origin, origins: [origin], consumers: [] });
+  expect(untestedInOutages(copy, disturbedBy([['n2', 10, 14]]))).toEqual(NONE);
+});
+
 it('a partition does not stand for the loss of a server', () => {
   const disturbances = disturbedBy([['n2', 10, 40]], true);
   expect(untestedInOutages(streamOf(), disturbances)).toEqual(NONE);

@@ -356,6 +356,18 @@ describe('generated scenarios', () => {
     }
   });
 
+  it('give each of five servers its turn before the last outage', () => {
+    const streams = ['A', 'B'].map((name) => ({ config: { name, num_replicas: 3 } }));
+    for (let seed = 1; seed < 300; seed += 3) {
+      const { faults } = planOf({ servers: 5, streams, faults: 'generated', seed }).scenario;
+      if (faults.some(({ killAll }) => killAll === true)) continue;
+      const [turn, outage] = faults.slice(-2);
+      expect(turn).toMatchObject({ kill: 'r5', restartAfter: '2000ms' });
+      const [turnMs, outageMs] = [turn!, outage!].map(({ at }) => Number.parseInt(String(at)));
+      expect(turnMs! + 2_000, `seed ${seed}`).toBeLessThan(outageMs!);
+    }
+  });
+
   it('restart no server if that would erase every stream', () => {
     const streams = [{ config: { name: 'M', storage: 'memory' } }];
     const kinds = [0, 1, 2].flatMap((seed) =>

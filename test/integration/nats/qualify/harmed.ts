@@ -7,6 +7,15 @@ import type { Testbed } from '../../../../src/testbed/testbed.js';
 
 export type Harm = (admin: JetStreamAdmin, signal: AbortSignal) => Promise<void>;
 
+export const SHOWN = {
+  color: false,
+  details: false,
+  quiet: false,
+  logs: '',
+  report: null,
+  replay: '',
+};
+
 export async function runHarmed(
   fields: object,
   harm?: Harm,

@@ -20,7 +20,6 @@ import {
   DRAINING,
   EMPTIED,
   INFO,
-  OUTAGES,
   SEVERAL_BLOCKS,
   SKIPPABLE,
 } from '../../../../src/qualify/untested.js';
@@ -28,11 +27,10 @@ import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
 import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
 import { onServers } from '../../../support/nats/runs.js';
-import { runHarmed, type Harm } from './harmed.js';
+import { runHarmed, SHOWN, type Harm } from './harmed.js';
 
 afterEach(() => vi.restoreAllMocks());
 
-const SHOWN = { color: false, details: false, quiet: false, logs: '', report: null, replay: '' };
 const DRAINED_WITHIN_MS = 120_000;
 
 const FAILED_STEP = {
@@ -90,18 +88,6 @@ onServers('the readings of a stream', () => {
     const sizes = [calls.slice(0, -360), calls.slice(-300)].map(ofCalls);
     expect([summary.verdict, ...sizes]).toEqual(['held', 3, 3]);
     expect(renderStreamsRun(summary, SHOWN)).toMatch(/partition n\d \| n\d n\d at .+ for \d/);
-  });
-
-  it('follow an election, if a freeze has struck the leader and outlasted that', async () => {
-    const { summary } = await runHarmed({
-      streams: [{ config: { name: 'S', num_replicas: 3 } }],
-      faults: [
-        { id: 'follower', freeze: 'follower', at: '100ms', for: '1s' },
-        { freeze: 'leader', after: 'follower', delay: '2s', for: '30s' },
-      ],
-    });
-    expect(summary.faults.map(({ deposed }) => deposed)).toEqual([[], ['S']]);
-    expect(renderStreamsRun(summary, SHOWN).match(/freeze .*, while it led S$/gm)).toHaveLength(1);
   });
 
   it('find a server whose clients do not reach new subjects of a stream', async () => {
@@ -511,32 +497,6 @@ onServers('the readings of a stream', () => {
     expect(summary.notTestedByStream['JOBS']).toContain(INFO);
   });
 
-  it('keep a killed server down for the duration, if nothing restarts it', async () => {
-    const faults = [{ kill: 'r1', at: '1ms' }];
-    const streams = [{ config: { name: 'S' } }];
-    const { summary } = await runHarmed({ servers: 1, duration: '4s', streams, faults });
-    const { atMs, forMs } = summary.faults[0]!;
-    expect(summary.verdict).toBe('held');
-    expect(atMs! + forMs!).toBeGreaterThanOrEqual(4_000);
-  });
-
-  it('keep publishing until an election is over', async () => {
-    const faults = [{ kill: 'leader', at: '1ms', restartAfter: '1ms' }];
-    const streams = [{ config: { name: 'S', num_replicas: 3 }, publish: { rate: 5 } }];
-    const { summary } = await runHarmed({ streams, faults });
-    expect(summary.verdict).toBe('held');
-    expect(summary.notTestedByStream['S']).not.toContain(SKIPPABLE.writes);
-  });
-
-  it('keep a killed leader down until the others work', async () => {
-    const faults = [{ kill: 'leader', at: '1ms' }];
-    const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
-    const { summary } = await runHarmed({ streams, faults });
-    expect(summary.verdict).toBe('held');
-    for (const topic of Object.values(OUTAGES))
-      expect(summary.notTestedByStream['S']).not.toContain(topic);
-  });
-
   it('find a stream that takes no load while a follower is down', async () => {
     let servers: readonly NatsServer[] = [];
     const { publish } = Publisher.prototype;
@@ -561,15 +521,6 @@ onServers('the readings of a stream', () => {
     expect(summary.streams[0]!.reasons).toContainEqual(
       expect.stringMatching(/while n\d was away it took no message of its load/),
     );
-  });
-
-  it('do not wait for the follower of a single replica', async () => {
-    const faults = [{ kill: 'follower', at: '1s' }];
-    const { summary } = await runHarmed({ streams: [{ config: { name: 'S' } }], faults });
-    expect(summary).toMatchObject({
-      verdict: 'uncovered',
-      faults: [{ reason: 'S has one replica, and so no follower' }],
-    });
   });
 
   it('follow a rejected update, unless its changes are to blame', async () => {

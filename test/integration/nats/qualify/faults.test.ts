@@ -1,0 +1,83 @@
+/** The faults of a run with `streams` make their situations on real servers, and claim no others. */
+import { expect, it } from 'vitest';
+import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
+import { OUTAGES, SKIPPABLE } from '../../../../src/qualify/untested.js';
+import { onServers } from '../../../support/nats/runs.js';
+import { runHarmed, SHOWN } from './harmed.js';
+
+onServers('the faults of a stream', () => {
+  it.concurrent('depose a leader only with a freeze that outlasts an election', async () => {
+    const { summary } = await runHarmed({
+      streams: [{ config: { name: 'S', num_replicas: 3 } }],
+      faults: [
+        { id: 'follower', freeze: 'follower', at: '100ms', for: '1s' },
+        { freeze: 'leader', after: 'follower', delay: '2s', for: '30s' },
+      ],
+    });
+    expect(summary.faults.map(({ deposed }) => deposed)).toEqual([[], ['S']]);
+    expect(renderStreamsRun(summary, SHOWN).match(/freeze .*, while it led S$/gm)).toHaveLength(1);
+  });
+
+  it.concurrent('keep a killed server down for the duration, if nothing restarts it', async () => {
+    const faults = [{ kill: 'r1', at: '1ms' }];
+    const streams = [{ config: { name: 'S' } }];
+    const { summary } = await runHarmed({ servers: 1, duration: '4s', streams, faults });
+    const { atMs, forMs } = summary.faults[0]!;
+    expect(summary.verdict).toBe('held');
+    expect(atMs! + forMs!).toBeGreaterThanOrEqual(4_000);
+  });
+
+  it.concurrent('keep publishing until an election is over', async () => {
+    const faults = [{ kill: 'leader', at: '1ms', restartAfter: '1ms' }];
+    const streams = [{ config: { name: 'S', num_replicas: 3 }, publish: { rate: 5 } }];
+    const { summary } = await runHarmed({ streams, faults });
+    expect(summary.verdict).toBe('held');
+    expect(summary.notTestedByStream['S']).not.toContain(SKIPPABLE.writes);
+  });
+
+  it.concurrent('keep a killed leader down until the others work', async () => {
+    const faults = [{ kill: 'leader', at: '1ms' }];
+    const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
+    const { summary } = await runHarmed({ streams, faults });
+    expect(summary.verdict).toBe('held');
+    for (const topic of Object.values(OUTAGES))
+      expect(summary.notTestedByStream['S']).not.toContain(topic);
+  });
+
+  it.concurrent('do not wait for the follower of a single replica', async () => {
+    const faults = [{ kill: 'follower', at: '1s' }];
+    const { summary } = await runHarmed({ streams: [{ config: { name: 'S' } }], faults });
+    expect(summary).toMatchObject({
+      verdict: 'uncovered',
+      faults: [{ reason: 'S has one replica, and so no follower' }],
+    });
+  });
+
+  it.concurrent('depose no leader that another fault keeps away', async () => {
+    const { summary } = await runHarmed({
+      streams: [{ config: { name: 'S', num_replicas: 3 } }],
+      faults: [
+        { id: 'first', stepDown: 'leader', to: 'r1', at: '100ms' },
+        { partition: 'isolate:r1', after: 'first', for: '20s' },
+        { freeze: 'r1', after: 'first', for: '15s' },
+      ],
+    });
+    expect(summary.faults[2]).toMatchObject({ status: 'installed', deposed: [] });
+  });
+
+  it.concurrent('end a freeze with its process, and reload only a server that runs', async () => {
+    const { summary } = await runHarmed({
+      servers: 1,
+      streams: [{ config: { name: 'S' } }],
+      faults: [
+        { freeze: 'r1', at: '1ms', for: '15s' },
+        { reload: 'r1', at: '2s' },
+        { killAll: true, at: '6s', restartAfter: '2s' },
+      ],
+    });
+    const [freeze, reload, kill] = summary.faults;
+    expect(summary.verdict).toBe('held');
+    expect(freeze!.atMs! + freeze!.forMs!).toBeLessThan(kill!.atMs! + kill!.forMs!);
+    expect(reload!.atMs).toBeGreaterThan(kill!.atMs!);
+  });
+});
