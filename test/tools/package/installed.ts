@@ -5,7 +5,7 @@
  *   npm run installed -- git
  *   npm run installed -- tarball vitest@5 fast-check@5
  */
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { LockstepError } from '../../../src/base/errors.js';
 import { runProgram } from '../../support/program.js';
@@ -52,10 +52,19 @@ function main([from = '', ...given]: readonly string[]): number {
   project.checkTypes(['--skipLibCheck', '--types', 'node', '--module', 'nodenext', ...typed]);
   // The project `examples` runs the whole search, and the example that needs PostgreSQL.
   shortenSearch(join(project.dir, 'examples', 'checkout.test.ts'));
+  if (given.length === 0) shortenDraws(join(project.dir, 'examples'));
   const run = given.length > 0 ? examples.filter((name) => !name.includes('outbox')) : ENTRY_POINTS;
   project.run(['npx', 'vitest', 'run', ...run]);
   console.log(`lockstep ${version} from ${from} beside ${peers.join(' and ')}: examples pass`);
   return 0;
+}
+
+/** Two draws show that the entry points load. */
+function shortenDraws(folder: string): void {
+  for (const name of ['drawn-scenarios', 'refused-skips']) {
+    const file = join(folder, `${name}.test.ts`);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/\b(numRuns|seeds): \d+/, '$1: 2'));
+  }
 }
 
 await runProgram('installed', main);
