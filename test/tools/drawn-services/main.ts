@@ -5,10 +5,11 @@
  *     npm run drawn-services -- [--seed 1] [--broken 80] [--correct 40] [--parallel 4]
  *       [--only SEED,…] [--out FILE] [--write] [--controls]
  *
- * `--out` appends each result as a line of JSON. `--controls` checks the labels in place of the search.
+ * `--out` appends each result as a line of JSON. The results that it has already count, so a long
+ * measurement of one build can be made in parts. `--controls` checks the labels in place of the search.
  */
 import { setMaxListeners } from 'node:events';
-import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 import { ruleError } from '../../../src/base/errors.js';
@@ -60,11 +61,12 @@ async function main(words: readonly string[]): Promise<number> {
   }
   const limit = pLimit(parseCount('--parallel', flags.parallel, { min: 1, max: 64 }));
   await defaultBinary();
-  if (flags.out !== undefined) appendFileSync(flags.out, '');
+  const earlier = resultsIn(flags.out).filter(({ service }) => seeds.includes(service.seed));
   setMaxListeners(0, signal);
   for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stop.abort());
 
-  const services = [...new Set(seeds)].map(drawService);
+  const done = new Set(earlier.map(({ service }) => service.seed));
+  const services = [...new Set(seeds)].filter((seed) => !done.has(seed)).map(drawService);
   const forEach: ForEach = async (work, onResult) => {
     const results = await limit.map(services, async (service) => {
       const result = signal.aborted ? null : await work(service);
@@ -78,12 +80,19 @@ async function main(words: readonly string[]): Promise<number> {
   };
   if (flags.controls) return (await checkLabels(forEach)) && !signal.aborted ? 0 : 1;
 
-  const results = await measure(forEach, flags.out);
+  const results = [...earlier, ...(await measure(forEach, flags.out))];
   const goals = goalsOf(results);
   console.log([...goals.map(({ text }) => text), costOf(results)].join('\n'));
   if (signal.aborted) return 1;
   if (flags.write) writeFileSync(PAGE, pageOf(results, commandOf(words)));
   return goals.every(({ isMet }) => isMet) ? 0 : 1;
+}
+
+/** Creates the file, so that a bad path fails at once. */
+function resultsIn(out: string | undefined): Result[] {
+  if (out === undefined) return [];
+  const lines = readFileSync(out, { encoding: 'utf8', flag: 'a+' }).split('\n');
+  return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Result);
 }
 
 async function measure(forEach: ForEach, out: string | undefined): Promise<Result[]> {
