@@ -194,17 +194,20 @@ export class FaultSchedule {
   async #workTogether(earlier: readonly Progress[], signal: AbortSignal): Promise<void> {
     const { plan, streams, disturbances, onEvent } = this.#options;
     const upgraded = earlier.flatMap(({ outcome }) => outcome.server ?? []);
-    const work = async (own: readonly TestedStream[], upgradedMs: number): Promise<void> => {
-      await untilWorking(own, { limits: plan.stallAtMostMs, disturbances, upgradedMs }, signal);
+    const work = async (own: TestedStream[], upgradedMs: number): Promise<TestedStream[]> => {
+      const setting = { limits: plan.stallAtMostMs, disturbances, upgradedMs };
+      const working = await untilWorking(own, setting, signal);
       if (!signal.aborted) await this.#mixedLeaders.look(upgraded);
+      return working;
     };
     const lastMs = earlier.findLast(({ overMs }) => overMs !== null)?.overMs ?? this.#now();
-    await work([...streams.values()], Date.now() - (this.#now() - lastMs));
+    const working = await work([...streams.values()], Date.now() - (this.#now() - lastMs));
     const all = plan.faults.filter(({ action }) => action.kind === 'upgrade');
-    const isLast = earlier.length === all.length - 1;
-    if (!(await this.#mixedLeaders.move(upgraded, isLast, signal))) return;
-    onEvent({ kind: 'note', text: 'lockstep has asked leaders of the old version to step down' });
-    const working = [...streams.values()].filter(({ mixedStalls }) => mixedStalls.length === 0);
+    const stage = { working, upgraded, isLast: earlier.length === all.length - 1 };
+    const askedMs = this.#now();
+    if (!(await this.#mixedLeaders.move(stage, signal))) return;
+    const text = 'lockstep asks the leaders that are not upgraded yet to step down';
+    onEvent({ kind: 'note', text }, this.#now() - askedMs);
     await work(working, Date.now());
   }
 

@@ -8,7 +8,7 @@ import type { Disturbances } from './disturbances.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_LEADER } from './untested.js';
 
-/** Servers before 2.11 take no preferred leader, so one may hand over to another old one. */
+/** A leader may hand over to another old server. Only those since 2.11 could be told a successor. */
 const STEP_DOWNS = { withinMs: 20_000, everyMs: 1_000 };
 
 /** The replicas of a stream, or of one of its consumers. */
@@ -16,6 +16,17 @@ interface Group {
   readonly stream: TestedStream;
   readonly info: () => Promise<Json>;
   readonly stepDown: () => Promise<void>;
+  /** It had one replica at each look, and so no mix of versions. */
+  isAlone: boolean;
+}
+
+/** A rolling upgrade between two of its steps. */
+interface Stage {
+  /** A step-down could end the stall of any other stream before it counts. */
+  readonly working: readonly TestedStream[];
+  readonly upgraded: readonly string[];
+  /** Only one upgrade is left. */
+  readonly isLast: boolean;
 }
 
 /** The servers of a group that has a leader. */
@@ -42,20 +53,19 @@ export class MixedLeaders {
   /** Call it at the end of a wait between two upgrades. */
   async look(upgraded: readonly string[]): Promise<void> {
     const open = this.#open ?? this.#groups();
-    const members = await Promise.all(open.map((group) => membersOf(group, upgraded)));
-    const isMet = ({ isLeaderNew, old, fresh }: Members): boolean =>
-      old + fresh === 1 || (isLeaderNew && old > 0);
-    this.#open = open.filter((_, at) => members[at] === null || !isMet(members[at]!));
+    const isMet = await Promise.all(
+      open.map(async (group) => {
+        const members = await membersOf(group, upgraded);
+        group.isAlone &&= members !== null && members.old + members.fresh === 1;
+        return members !== null && members.isLeaderNew && members.old > 0;
+      }),
+    );
+    this.#open = open.filter((_, at) => !isMet[at]);
   }
 
-  /**
-   * Makes the old leaders step down whose last chance that is. True: one was asked, so the work has to be awaited again.
-   *
-   * @param isLast  only one upgrade is left
-   */
+  /** Makes the old leaders step down whose last chance that is. True: one was asked, so the work has to be awaited again. */
   async move(
-    upgraded: readonly string[],
-    isLast: boolean,
+    { working, upgraded, isLast }: Stage,
     signal: AbortSignal,
     times = STEP_DOWNS,
   ): Promise<boolean> {
@@ -63,9 +73,9 @@ export class MixedLeaders {
     const isDue = (members: Members): boolean =>
       !members.isLeaderNew && members.fresh > 0 && (isLast || members.old === 1);
     const isSettled = async (group: Group): Promise<boolean> => {
-      const { name, mixedStalls } = group.stream;
+      const { name } = group.stream;
       // Beside another fault, a step-down could be to blame for what that one is meant to show.
-      if (signal.aborted || mixedStalls.length > 0 || this.#disturbances.isInEffect) return true;
+      if (signal.aborted || this.#disturbances.isInEffect) return true;
       const members = await membersOf(group, upgraded);
       if (members === null) return false;
       if (!isDue(members)) return true;
@@ -79,12 +89,14 @@ export class MixedLeaders {
       this.#disturbances.attempt({ fromMs, untilMs: Date.now() });
       return false;
     };
-    await Promise.all((this.#open ?? []).map((group) => poll(times, () => isSettled(group))));
+    const groups = (this.#open ?? []).filter(({ stream }) => working.includes(stream));
+    await Promise.all(groups.map((group) => poll(times, () => isSettled(group))));
     return wasAsked;
   }
 
   noteUnmet(): void {
-    for (const { stream } of this.#open ?? []) stream.untested.push(MIXED_LEADER);
+    for (const { stream, isAlone } of this.#open ?? [])
+      if (!isAlone) stream.untested.push(MIXED_LEADER);
   }
 
   #groups(): Group[] {
@@ -95,11 +107,13 @@ export class MixedLeaders {
         stream,
         info: () => admin.streamInfo(stream.name),
         stepDown: () => admin.stepDown(stream.name, null),
+        isAlone: true,
       },
       ...stream.consumers.map(({ name }) => ({
         stream,
         info: () => admin.consumerInfo(stream.name, name),
         stepDown: () => admin.stepDownConsumer(stream.name, name),
+        isAlone: true,
       })),
     ]);
   }

@@ -67,6 +67,13 @@ export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): vo
   }
 }
 
+/** Whether it has had no stall, and none of its steady work is failing at the end. */
+export function isWorking(stream: TestedStream, span: Span): boolean {
+  const isFailing = (part: Part): boolean =>
+    part.isSteady === true && openRowOf(part, span).length > 0;
+  return stream.mixedStalls.length === 0 && !workIn(stream, span).some(isFailing);
+}
+
 /** Whether work has waited for long, even if it was done in the end. */
 function hasPaused({ attempts }: Part, { fromMs }: Span): boolean {
   let dueMs = Infinity;

@@ -85,7 +85,7 @@ const REMARKS = new Map([
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
-  [MIXED_LEADER, ' (that of the stream or of a consumer stayed on an old server)'],
+  [MIXED_LEADER, ' (none led an old server in the stream, or in one of its consumers)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
@@ -93,7 +93,7 @@ const REMARKS = new Map([
   [DRAINING, ' (an even seed keeps none)'],
   [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
-  [OUTAGES.none, ' (a kill without restartAfter waits for that)'],
+  [OUTAGES.none, ' (a kill without restartAfter waits for the work that comes)'],
   [OUTAGES.leader, ' (only followers stayed away for long enough)'],
   [
     OUTAGES.failing,

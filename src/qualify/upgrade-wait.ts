@@ -1,7 +1,7 @@
 /** A rolling upgrade is over too soon to show a stall of two versions together, so each step waits for work. */
 import { passes } from '../io/waits.js';
 import type { Disturbances, Span } from './disturbances.js';
-import { isAwaited, noteUnmet, TOGETHER_MS } from './mixed-versions.js';
+import { isAwaited, isWorking, noteUnmet, TOGETHER_MS } from './mixed-versions.js';
 import { stallLimitOf, type StallLimits } from './stall-limits.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_WORK } from './untested.js';
@@ -17,12 +17,16 @@ interface Setting {
   readonly upgradedMs: number;
 }
 
-/** Ends when all streams go on working. What does not is recorded as a stall, or else as not tested. */
+/**
+ * Ends when all streams go on working. What does not is recorded as a stall, or else as not tested.
+ *
+ * @returns  the streams that work
+ */
 export async function untilWorking(
   streams: readonly TestedStream[],
   { limits, disturbances, upgradedMs }: Setting,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<TestedStream[]> {
   const dueMs = Date.now();
   const apartMs = upgradedMs + APART_MS;
   // Another fault may explain what has failed so far.
@@ -37,4 +41,5 @@ export async function untilWorking(
   while (streams.some(isOpen) && (await passes(LOOK_EVERY_MS, signal)));
   const isCalm = !disturbances.isStruck(fromMs + TOGETHER_MS, Date.now());
   for (const stream of streams) noteUnmet(stream, soFar(), isCalm ? limitOf(stream) : Infinity);
+  return streams.filter((stream) => isWorking(stream, soFar()));
 }

@@ -31,22 +31,21 @@ function clusterOf(ofStream: Group, ofConsumer: Group) {
     config: { num_replicas: ofStream.length === 1 ? 1 : 3 },
     consumers: [{ name: 'books' }],
     untested: [] as string[],
-    mixedStalls: [] as object[],
   };
   const disturbances = new Disturbances();
-  const leaders = new MixedLeaders(
-    [stream as unknown as TestedStream],
-    admin as unknown as JetStreamAdmin,
-    disturbances,
-  );
+  const working = [stream as unknown as TestedStream];
+  const leaders = new MixedLeaders([...working], admin as unknown as JetStreamAdmin, disturbances);
   const move = async (upgraded: string[], isLast: boolean, withinMs = 60_000): Promise<boolean> => {
     await leaders.look(upgraded);
-    const moved = await leaders.move(upgraded, isLast, signal, { withinMs, everyMs: 1 });
+    const moved = await leaders.move({ working, upgraded, isLast }, signal, {
+      withinMs,
+      everyMs: 1,
+    });
     await leaders.look(upgraded);
     leaders.noteUnmet();
     return moved;
   };
-  return { groups, admin, stream, disturbances, leaders, move };
+  return { groups, admin, stream, working, disturbances, leaders, move };
 }
 
 describe('a pass', () => {
@@ -59,6 +58,7 @@ describe('a pass', () => {
     [['132 3'], false],
     [['312 312', '312 312', '123 123'], true],
     [['3 3'], false],
+    [['312 132', '3 132'], true],
   ])('names a stream and a consumer with the groups %j: %s', async (waits, isNamed) => {
     const pairs = waits.map((each) => each.split(' ') as [Group, Group]);
     const { groups, stream, leaders } = clusterOf(...pairs[0]!);
@@ -100,9 +100,9 @@ describe('an old leader', () => {
     expect(stream.untested).toEqual([MIXED_LEADER]);
   });
 
-  it('stays after a stall', async () => {
-    const { stream, move } = clusterOf('312', '123');
-    stream.mixedStalls.push({});
+  it('stays while its stream does not work', async () => {
+    const { working, move } = clusterOf('312', '123');
+    working.pop();
     expect(await move(['n1', 'n2'], true)).toBe(false);
   });
 

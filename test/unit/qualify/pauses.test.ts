@@ -4,7 +4,7 @@ import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
-import { isAwaited, noteUnmet } from '../../../src/qualify/mixed-versions.js';
+import { isAwaited, isWorking, noteUnmet } from '../../../src/qualify/mixed-versions.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
@@ -188,6 +188,12 @@ it.each<Part>([
   expect([owes(40_000), owes(80_000)]).toEqual([true, false]);
   // It had begun to work.
   expect(isAwaited(stream, { fromMs: 0, untilMs: 20_000 }, 60_000)).toBe(true);
+});
+
+it.each<Part>(['load', 'delivery', 'mirror'])('no leader moves in a pause of the %s', (part) => {
+  const stream = Object.assign(runOf(part, {})[0], { mixedStalls: [] });
+  const works = (untilMs: number): boolean => isWorking(stream, { fromMs: 20_000, untilMs });
+  expect([works(40_000), works(80_000)]).toEqual([false, true]);
 });
 
 function noted(stream: TestedStream, fromMs: number, limitMs: number): unknown[] {

@@ -35,15 +35,6 @@ onServers('the faults of a stream', () => {
     expect(summary.notTestedByStream['S']).not.toContain(SKIPPABLE.writes);
   });
 
-  it.concurrent('keep a killed leader down until the others work', async () => {
-    const faults = [{ kill: 'leader', at: '1ms' }];
-    const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
-    const { summary } = await runHarmed({ streams, faults });
-    expect(summary.verdict).toBe('held');
-    for (const topic of Object.values(OUTAGES))
-      expect(summary.notTestedByStream['S']).not.toContain(topic);
-  });
-
   it.concurrent('do not wait for the follower of a single replica', async () => {
     const faults = [{ kill: 'follower', at: '1s' }];
     const { summary } = await runHarmed({ streams: [{ config: { name: 'S' } }], faults });
@@ -57,12 +48,11 @@ onServers('the faults of a stream', () => {
     const { summary } = await runHarmed({
       streams: [{ config: { name: 'S', num_replicas: 3 } }],
       faults: [
-        { id: 'first', stepDown: 'leader', to: 'r1', at: '100ms' },
-        { partition: 'isolate:r1', after: 'first', for: '20s' },
-        { freeze: 'r1', after: 'first', for: '15s' },
+        { id: 'cut', partition: 'isolate:leader', at: '100ms', for: '30s' },
+        { freeze: 'leader', after: 'cut', delay: '1ms', for: '12s' },
       ],
     });
-    expect(summary.faults[2]).toMatchObject({ status: 'installed', deposed: [] });
+    expect(summary.faults[1]).toMatchObject({ status: 'installed', deposed: [] });
   });
 
   it.concurrent('end a freeze with its process, and reload only a server that runs', async () => {
@@ -70,14 +60,23 @@ onServers('the faults of a stream', () => {
       servers: 1,
       streams: [{ config: { name: 'S' } }],
       faults: [
-        { freeze: 'r1', at: '1ms', for: '15s' },
-        { reload: 'r1', at: '2s' },
-        { killAll: true, at: '6s', restartAfter: '2s' },
+        { id: 'frozen', freeze: 'r1', at: '1ms', for: '25s' },
+        { reload: 'r1', after: 'frozen', delay: '1ms' },
+        { killAll: true, after: 'frozen', delay: '3s', restartAfter: '2s' },
       ],
     });
     const [freeze, reload, kill] = summary.faults;
     expect(summary.verdict).toBe('held');
     expect(freeze!.atMs! + freeze!.forMs!).toBeLessThan(kill!.atMs! + kill!.forMs!);
     expect(reload!.atMs).toBeGreaterThan(kill!.atMs!);
+  });
+
+  it('keep a killed leader down until the others work', async () => {
+    const faults = [{ kill: 'leader', at: '1ms' }];
+    const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
+    const { summary } = await runHarmed({ streams, faults });
+    expect(summary.verdict).toBe('held');
+    for (const topic of Object.values(OUTAGES))
+      expect(summary.notTestedByStream['S']).not.toContain(topic);
   });
 });
