@@ -384,7 +384,7 @@ describe('publishes', () => {
 
   it('of each kind get a point, also if a request ends before each ack', () => {
     const nths = pointsOf(beside(polls), 'killBeforePublish').map(({ nth }) => nth);
-    expect(nths).toEqual(alsoOvertaken([2, 6]));
+    expect(nths).toEqual([...alsoOvertaken([2, 6]), 4, 8]);
     expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('tell them apart')]);
     expect(mixedPublishes(beside([]))).toEqual([]);
   });
@@ -545,7 +545,9 @@ describe('the paths through a handler', () => {
     const baseline = publishing(inTurn([{}, {}, {}]), -5);
     const long = pointsOf(baseline, 'refusePublish').filter((each) => each.response === 'noLeader');
     expect(long.map(({ nth }) => nth)).toEqual([2]);
-    expect(untestedIn(baseline, 'refusePublish')).toContain('a refusal of more than 1 s on in.>');
+    expect(untestedIn(baseline, 'refusePublish')).toContain(
+      'a refusal of more than 1 s or of the last publish on in.>',
+    );
     expect(untestedIn(publishing(inTurn([{}, {}])), 'refusePublish')).not.toContain('a refusal');
   });
 });
@@ -713,9 +715,10 @@ it('so does a second publish that only some messages need', () => {
   );
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
-  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(
-    alsoOvertaken(['1', '1', '30'], ['1']),
-  );
+  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual([
+    ...alsoOvertaken(['1', '1', '30'], ['1']),
+    '1',
+  ]);
 });
 
 it('each handler that publishes on one subject gets a point there', () => {
@@ -734,7 +737,7 @@ it('each handler that publishes on one subject gets a point there', () => {
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   expect(
     pointsOf(baselineOf(messages, { steps }), 'killBeforePublish').map(({ nth }) => nth),
-  ).toEqual(alsoOvertaken([2, 7]));
+  ).toEqual([...alsoOvertaken([2, 7]), 5, 10]);
 });
 
 const PUBLISH = { service: 'shop', kind: 'publish', subject: 'out', isLost: false } as const;
@@ -1078,9 +1081,11 @@ it('a publish is followed by the last message of the kind that is at work', () =
   const publishes = messages.map(({ beganMs }) => ({ ...PUBLISH, label: '', atMs: beganMs + 9 }));
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const baseline = { ...baselineOf(messages, { steps }), sentSingly: 10 };
-  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual(
-    alsoOvertaken([5, 10], [3, 8]),
-  );
+  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual([
+    ...alsoOvertaken([5, 10], [3, 8]),
+    10,
+    10,
+  ]);
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {

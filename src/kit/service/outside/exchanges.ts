@@ -29,6 +29,8 @@ export interface Exchange {
   nth: number;
   /** The fault that withholds it closes the connection in an orderly way, and does not reset it. */
   endsOrderly?: boolean;
+  /** That fault leaves the connection open, and nothing more passes it. */
+  hangs?: boolean;
   /** What a fault has withheld, and when; null: nothing. */
   lost: { readonly part: ExchangePart; readonly atMs: number } | null;
 }

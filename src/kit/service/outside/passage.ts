@@ -135,7 +135,7 @@ export class Passage {
     if (last.lost !== null) return false;
     if (this.#caller!.exchanges.pass(last, part, timestamp())) return true;
     const cut = (): void => {
-      if (this.#isClosing || this.#near.destroyed) return;
+      if (last.hangs === true || this.#isClosing || this.#near.destroyed) return;
       if (last.endsOrderly === true) this.close();
       else this.#reset();
     };

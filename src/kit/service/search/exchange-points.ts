@@ -46,7 +46,10 @@ interface Use {
   readonly dependency: string;
   /** For each path of each kind of message that needs it, in the order of the exchanges. */
   readonly handlers: readonly (readonly Goal[])[];
-  /** The same for the first and the last message of a path, if they need other exchanges than a typical one. */
+  /**
+   * The same for the first and the last message of a path, if they need other exchanges than a typical one. The first
+   * may create what the others find, and the last may complete it. Or they only connect, which need not recur.
+   */
   readonly edges: readonly (readonly Goal[])[];
   /** The names of those paths. */
   readonly needing: readonly string[];
@@ -70,14 +73,19 @@ interface Handled {
   readonly own: readonly Exchange[];
 }
 
+interface Confirmed extends Handled {
+  /** How many of its exchanges came before its ack or reply. */
+  readonly awaited: number;
+}
+
 /** What the messages of one kind needed, when they came one at a time. */
 interface Handler extends Pick<Goal, 'path'> {
   readonly source: Source;
   readonly all: readonly Handled[];
   readonly usual: readonly Handled[];
   readonly typical: Handled;
-  /** The last one, with its exchanges before its ack or reply. Null: it has neither, or is unlike the typical one. */
-  readonly last: Handled | null;
+  /** Some of the last ones that have an ack or a reply. */
+  readonly tail: readonly Confirmed[];
 }
 
 /** Only a response shows whether a poll has found something. */
@@ -85,43 +93,54 @@ function canLose(part: ExchangePart, goal: Goal): boolean {
   return part === 'response' ? goal.isUnanswered !== true : isKnownByRequest(goal);
 }
 
-/** The first message may create what the others find, and the last may complete it. Or they only connect, which need not recur. */
 export function atExchanges(part: ExchangePart): PointFinder {
   return ({ baseline }) =>
-    unlessUnused(baseline, (use) => {
-      const edges = use.edges.map((own) => own.map((goal) => ({ ...goal, mayNotRecur: true })));
-      return [...groupsOf(use), ...edges]
+    unlessUnused(baseline, (use) =>
+      [...groupsOf(use), ...use.edges]
         .flatMap((goals) => ends(goals, EXCHANGES_MAX))
-        .filter((goal) => canLose(part, goal));
-    });
+        .filter((goal) => canLose(part, goal)),
+    );
 }
 
 /** A client may take an orderly close for that of an idle connection, and repeat its request. Or it takes it for a success. */
 export function atResetsAndCloses(part: ExchangePart): PointFinder {
+  const find = part === 'request' ? alsoAtLast(atExchanges(part)) : atExchanges(part);
   return (setting) => {
-    const goals = atExchanges(part)(setting);
+    const goals = find(setting);
     if ('cause' in goals) return goals;
-    const closed = usesIn(setting.baseline).flatMap((use) =>
-      groupsOf(use).flatMap((own) =>
-        ends(
-          own.filter((goal) => canLose(part, goal)),
-          OUTAGES_MAX,
-        ),
-      ),
-    );
-    // No work follows the last message, so it shows no recovery.
-    const hasLast = part === 'request' && setting.options.recoverWithin === undefined;
-    return [
-      ...(hasLast ? goals.map((goal) => withLast(goal)) : goals),
-      ...goalsWith({ orderly: true }, closed),
-    ];
+    const closed = usesIn(setting.baseline).flatMap((use) => someExchanges(use, part));
+    return [...goals, ...goalsWith({ orderly: true }, closed)];
+  };
+}
+
+export const atResponses = alsoAtLast(atExchanges('response'));
+
+export const atSomeRequests = alsoAtLast(({ baseline }) =>
+  unlessUnused(baseline, (use) => someExchanges(use, 'request')),
+);
+
+function someExchanges(use: Use, part: ExchangePart): Goal[] {
+  return groupsOf(use).flatMap((own) =>
+    ends(
+      own.filter((goal) => canLose(part, goal)),
+      OUTAGES_MAX,
+    ),
+  );
+}
+
+/** No work follows the last message, so it shows no recovery. */
+function alsoAtLast(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals || setting.options.recoverWithin !== undefined) return goals;
+    return goals.map((goal) => withLast(goal));
   };
 }
 
 /** A later write can replace one that a handler has dropped, but nothing replaces that of the last message. */
 function withLast(goal: Goal, fields: Point = {}): Goal {
   const { points, lastNth } = goal;
-  return lastNth === undefined
+  return lastNth === undefined || lastNth === points[0]!.nth
     ? goal
     : { ...goal, points: [...points, { ...points[0], nth: lastNth, ...fields }] };
 }
@@ -135,10 +154,15 @@ export const forOutages: PointFinder = ({ baseline, options }) =>
     const { service, dependency, handlers, background, underLoad, ofKinds } = use;
     const closes = use.keepsConnections ? idleCloses(service, baseline) : [];
     const idle = [...idlePoint(service, baseline), ...closes];
+    const hasLast = options.recoverWithin === undefined;
+    const unusual = use.edges
+      .flatMap((own) => ends(own, OUTAGES_MAX))
+      .filter(({ lastNth }) => hasLast && lastNth !== undefined);
     const goals = [
       ...[...handlers, background.filter(isKnownByRequest)]
         .flatMap((own) => ends(own, OUTAGES_MAX))
-        .map((goal) => (options.recoverWithin === undefined ? withLast(goal, { hold: 0 }) : goal)),
+        .map((goal) => (hasLast ? withLast(goal, { hold: 0 }) : goal)),
+      ...goalsWith({ hold: 0 }, unusual),
       ...underLoad,
       ...ofKinds,
       ...idle.map((point) => ({ points: [{ ...point, dependency }] })),
@@ -254,7 +278,7 @@ function usesIn(baseline: Baseline): Use[] {
       }));
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
       const late = inTurn.filter(({ atMs }) => atMs > lastMs).slice(0, SAMPLE.exchanges);
-      const polls = late.length > 0;
+      const polls = !areGoodbyes(late, inTurn);
       const handled = [...paths, ...(polls ? [] : paths.flatMap(longestOf))];
       const handlers = handled
         .map((each) => handlerGoals(each, polls, where))
@@ -296,7 +320,9 @@ function usesIn(baseline: Baseline): Use[] {
         handlers,
         edges: paths
           .flatMap((each) => edgesOf(each, polls))
-          .map((each) => handlerGoals(each, polls, where)),
+          .map((each) =>
+            handlerGoals(each, polls, where).map((goal) => ({ ...goal, mayNotRecur: true })),
+          ),
         needing: paths.filter(needsAny).map(({ of }) => of),
         background,
         ...loaded,
@@ -309,6 +335,16 @@ function usesIn(baseline: Baseline): Use[] {
         keepsConnections: [...exchanges, ...inTurn].some(({ previous }) => previous !== null),
       };
     });
+  });
+}
+
+/** Whether each of these ends a connection that was in use, as every request like it does. */
+function areGoodbyes(late: readonly Exchange[], all: readonly Exchange[]): boolean {
+  const followedMs = new Set(all.map(({ previous }) => previous?.atMs));
+  const followed = all.filter(({ atMs }) => followedMs.has(atMs));
+  return late.every(({ bytes, previous, wordings: [wording] }) => {
+    const shape = { bytes, after: null, ...(wording !== undefined && { wording }) };
+    return previous !== null && !followed.some((each) => fits(each, shape));
   });
 }
 
@@ -472,28 +508,25 @@ function handlerOf(
   steps: readonly TimedStep[],
   exchanges: readonly Exchange[],
 ): Handler {
-  const all = site.steps.slice(0, SAMPLE.messages).map((step, at) => ({
-    nth: site.places[at]!,
-    step,
-    own: exchangesFor(step, steps, exchanges),
-  }));
+  const handledFrom = (first: number): Handled[] =>
+    site.steps.slice(first, first + SAMPLE.messages).map((step, at) => ({
+      nth: site.places[first + at]!,
+      step,
+      own: exchangesFor(step, steps, exchanges),
+    }));
+  const all = handledFrom(0);
   // The first message opens connections and prepares statements, and the last leaves no later work.
   const usual = all.length > 2 ? all.slice(1, -1) : all.slice(-1);
   const count = usual.map(({ own }) => own.length).sort((one, other) => one - other)[
     usual.length >> 1
   ];
   const typical = usual.find(({ own }) => own.length === count)!;
-  const step = site.steps.at(-1)!;
-  const end = endOf(step, steps);
-  const own = exchangesFor(step, steps, exchanges);
-  const isConfirmed = end?.kind === 'ack' || end?.kind === 'reply';
-  const isLikeTypical = isConfirmed && own.length === count && step !== typical.step;
-  const last = {
-    nth: site.places.at(-1)!,
-    step,
-    own: own.filter(({ atMs }) => atMs <= (end?.atMs ?? 0)),
-  };
-  return { source: site.where, all, usual, typical, last: isLikeTypical ? last : null };
+  const tail = handledFrom(Math.max(0, site.steps.length - SAMPLE.messages)).flatMap((each) => {
+    const end = endOf(each.step, steps);
+    if (end?.kind !== 'ack' && end?.kind !== 'reply') return [];
+    return { ...each, awaited: each.own.filter(({ atMs }) => atMs <= end.atMs).length };
+  });
+  return { source: site.where, all, usual, typical, tail };
 }
 
 /** The same for the message with the most exchanges, if some need more than a typical one. */
@@ -518,12 +551,13 @@ function edgesOf(handler: Handler, polls: boolean): Handler[] {
 }
 
 function onlyFor(message: Handled, handler: Handler): Handler {
-  return { ...handler, typical: message, usual: [message], last: null };
+  const tail = handler.tail.slice(-1).filter(({ step }) => step === message.step);
+  return { ...handler, typical: message, usual: [message], tail };
 }
 
 /** If each message has the same number of exchanges in a fixed order, and nothing comes in between, their places are certain. */
 function handlerGoals(
-  { source, usual, typical: { nth, own }, path, last }: Handler,
+  { source, usual, typical: { nth, own }, path, tail }: Handler,
   polls: boolean,
   where: Where,
 ): Goal[] {
@@ -535,6 +569,8 @@ function handlerGoals(
       );
   const isRegular =
     !polls && unordered === null && usual.every((each) => each.own.length === own.length);
+  // Later ones may have nothing to write.
+  const last = polls ? undefined : tail.findLast((each) => each.own.length === own.length);
   return (unordered ?? shapesOf(own)).map((shape, at) => {
     const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
     const exchange = (isRegular ? at : commonest(places)) + 1;
@@ -542,7 +578,7 @@ function handlerGoals(
       points: [{ ...where, ...source, nth, exchange }],
       ...(!isRegular && { shape }),
       ...(path && { path }),
-      ...(!polls && last?.own[at] !== undefined && { lastNth: last.nth }),
+      ...(last !== undefined && at < last.awaited && { lastNth: last.nth }),
       ...(own[at]!.responseBytes === 0 && { isUnanswered: true }),
     };
   });

@@ -18,6 +18,7 @@ export type ServiceFault =
   | 'refusePublish'
   | 'loseDependencyRequest'
   | 'loseDependencyResponse'
+  | 'killBeforeDependencyRequest'
   | 'killBeforeDependencyResponse'
   | 'sigterm'
   | 'randomKill'

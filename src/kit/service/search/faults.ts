@@ -15,7 +15,7 @@ import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
 import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
-import { atExchanges, atResetsAndCloses, forOutages } from './exchange-points.js';
+import { atResetsAndCloses, atResponses, atSomeRequests, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -147,7 +147,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'process',
-    points: alsoDueInHandlers('publish', atFrames('publish', { tries: 1 })),
+    points: alsoDueInHandlers('publish', atFrames('publish', { tries: 1, edge: 'last' })),
     effect: killUntilDue,
     proof: whileDue(ending.endedWithoutTheFrame),
     happens:
@@ -244,11 +244,23 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     shows: 'The dependency had responded.',
     finds: 'It repeats a write whose outcome is unknown.',
   }),
+  killBeforeDependencyRequest: row({
+    frame: null,
+    withholds: 'request',
+    hits: 'process',
+    points: atSomeRequests,
+    effect: dependency.killUnderWay,
+    proof: dependency.withheld,
+    happens:
+      'A request to a dependency is under way for 100 ms, and is lost when the service is killed. That is tried at up to four exchanges of each kind of message, and four others.',
+    shows: 'The request was withheld, and the connections of the service closed.',
+    finds: 'It acknowledges or replies without waiting for its write.',
+  }),
   killBeforeDependencyResponse: row({
     frame: null,
     withholds: 'response',
     hits: 'process',
-    points: atExchanges('response'),
+    points: atResponses,
     effect: kill,
     proof: dependency.withheld,
     happens: 'A dependency does its work, and the service is killed before it hears of that.',

@@ -25,7 +25,7 @@ export interface Goal {
   readonly shape?: Shape;
   /** The same by its words, whatever came before it. */
   readonly wordedShape?: Shape;
-  /** The count of the last message of its path, if that has this exchange too, before its ack. */
+  /** The count of the last message of its path with as many exchanges, if this one comes before its ack. */
   readonly lastNth?: number;
   /** Whether that exchange got no response, as a goodbye does. */
   readonly isUnanswered?: boolean;

@@ -88,5 +88,7 @@ export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baselin
   const sites = listed([...new Set(short.map(siteText))]);
   return short.length === 0
     ? []
-    : [`a refusal of more than 1 s on ${sites}, for a NATS request or outside a handler`];
+    : [
+        `a refusal of more than 1 s or of the last publish on ${sites} (some are for a NATS request or outside a handler)`,
+      ];
 }

@@ -72,6 +72,7 @@ onServers('the search outside NATS', () => {
         'has no transaction',
         'outside a known message',
       ],
+      ['killBeforeDependencyRequest', 'stream', 'does not await its write', 'its request was lost'],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],
@@ -117,6 +118,15 @@ onServers('the search outside NATS', () => {
         expect(lines.join('\n')).toMatch(says);
       },
     );
+
+    it('a correct service survives a kill at each of its requests, also of its last message', async () => {
+      const { verdict, trials } = await searches.search(testOf('stream'), {
+        only: ['killBeforeDependencyRequest'],
+      });
+      expect(verdict).toBe('held');
+      const last = trials.filter(({ point }) => point?.nth === IDS.length);
+      expect(last.map(({ point }) => point!.exchange)).toEqual([1, 2, 3, 4]);
+    });
 
     it('with recoverWithin, new work follows a fault under load', () =>
       withNats(async (context) => {

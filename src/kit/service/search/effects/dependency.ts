@@ -10,11 +10,14 @@ import { inputsIn, type StepKind, type Traffic } from '../../proxy/traffic.js';
 import type { ArmOptions } from '../fault-point.js';
 import { isBeforeWork } from '../holds.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
+import { endProcess, type Ending } from './process.js';
 
 /** Longer than the quick retries of most frameworks. */
 const OUTAGE = '5s';
 /** A client has seen the close by then, unless it does not look. */
 const CLOSED_WITHIN_MS = 200;
+/** A service that does not await its request has confirmed the message by then. */
+const UNDER_WAY_MS = 100;
 /** After these steps nobody sends the message again. */
 const FINAL: readonly StepKind[] = ['ack', 'term', 'reply', 'message'];
 
@@ -52,12 +55,23 @@ export function breakExchange({ service, exchange, point, parts }: Injection): P
   return Promise.resolve({ endedMs: Date.now() });
 }
 
+/**
+ * The request is still on its way when the machine of the service crashes.
+ *
+ * @internal
+ */
+export async function killUnderWay(on: Injection): Promise<Ending> {
+  on.exchange!.hangs = true;
+  await passes(UNDER_WAY_MS, on.parts.signal);
+  return await endProcess('SIGKILL', on);
+}
+
 /** @internal */
 export function withheld(_: Observed, { exchange, point }: Injection): Proof {
   const { dependency, lost } = exchange!;
   if (lost === null) return missed('noEffect', 'nothing was withheld');
   const cut = `the connection ${point.orderly === true ? 'closed' : 'broke'}`;
-  const end = point.fault === 'killBeforeDependencyResponse' ? 'the process ended' : cut;
+  const end = point.fault.startsWith('kill') ? 'the process ended' : cut;
   const seen =
     lost.part === 'request'
       ? `the request had not reached ${dependency}`

@@ -6,11 +6,13 @@ import type { Baseline } from '../../../../../src/kit/service/search/baseline.js
 import {
   atExchanges,
   atResetsAndCloses,
+  atResponses,
+  atSomeRequests,
   exchangesLeftOut,
   forOutages,
 } from '../../../../../src/kit/service/search/exchange-points.js';
 import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
-import type { Goal, Point } from '../../../../../src/kit/service/search/goal.js';
+import type { Goal, Point, PointFinder } from '../../../../../src/kit/service/search/goal.js';
 import { nextNumbers } from '../../../../../src/kit/service/search/idle-points.js';
 import {
   idleCloses,
@@ -157,6 +159,41 @@ it.each([
   const baseline = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])));
   const [goal] = forOutages({ baseline, options, prng: createPrng(1) }) as Goal[];
   expect(goal!.points.slice(1)).toMatchObject(points);
+});
+
+/** The places of its points, for messages with these numbers of exchanges and these later requests. */
+function placesOf(
+  find: PointFinder,
+  counts: readonly number[],
+  late: readonly number[] = [],
+): string[] {
+  const sent = MESSAGES.flatMap(({ beganMs }, nth) =>
+    Array.from({ length: counts[nth]! }, (_, at) => [beganMs + 1 + at, 50, 1] as const),
+  );
+  const later = late.map((bytes, at) => [2_000 + 500 * at, bytes, 0] as const);
+  const baseline = baselineOf(onConnection([...sent, ...later]));
+  const goals = find({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  return goals.flatMap(({ points }) => points.map(({ nth, exchange }) => `${nth!}.${exchange!}`));
+}
+
+describe('the last message that writes', () => {
+  const finders = [atResetsAndCloses('request'), atSomeRequests, atResponses, forOutages];
+
+  it.each([
+    ['before a goodbye', [1, 1, 1, 1, 1, 1, 1, 1], [5], '8.1'],
+    ['before others that only read', [2, 2, 2, 2, 2, 2, 1, 1], [], '6.2'],
+  ])('meets each fault %s', (_, counts, late, place) => {
+    for (const find of finders) expect(placesOf(find, counts, late)).toContain(place);
+  });
+
+  it('meets none among polls, which shift its exchanges', () => {
+    for (const find of finders)
+      expect(placesOf(find, [1, 1, 1, 1, 1, 1, 1, 1], [900, 900])).not.toContain('8.1');
+  });
+
+  it('meets an outage if it needs fewer exchanges than the others', () => {
+    expect(placesOf(forOutages, [2, 2, 2, 2, 2, 2, 1, 1])).toContain('8.1');
+  });
 });
 
 it('a poll outside the handlers gets an orderly close too', () => {
