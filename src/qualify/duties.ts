@@ -2,7 +2,7 @@
 import { getOrInsert, maxOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
 import { firstSeqOf, FULL_REFUSAL, hasSources } from './config.js';
-import type { Outage } from './disturbances.js';
+import type { Outage, Span } from './disturbances.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { SHORT_LIVED } from './publisher.js';
 import { Room } from './room.js';
@@ -60,6 +60,8 @@ export interface Duties {
   consumers(leadMs: number | null): Duty[];
   /** Whether a copy lacked at this time what was due. With sources, only the count shows that. */
   wasBehindAt(atMs: number): boolean;
+  /** Whether it lacks messages of this span at its end, also those that its origin can have removed first. */
+  readonly mayLagAfter: (span: Span) => boolean;
 }
 
 export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
@@ -85,6 +87,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
       updates,
       consumers: () => consumersOf(stream, stored, removedMs),
       wasBehindAt: () => false,
+      mayLagAfter: () => false,
     };
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
@@ -109,16 +112,18 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     const all = consumersOf(stream, due, removedMs, [blockedMs], heldMs);
     return all.map((duty) => ({ ...duty, endsWithLoad }));
   };
-  const wasBehindAt = (atMs: number): boolean => {
-    const dueMs = atMs - DELIVERED_WITHIN_MS;
-    const seqs = due.flatMap(({ sentMs, seq }) => (sentMs < dueMs ? seq! : []));
-    const reached = advances.findLast((each) => each.atMs <= atMs)?.last ?? 0;
-    const skipped = firstSeqOf(stream.config) - 1;
-    const last = hasSources(stream.config) ? skipped + seqs.length : maxOf(seqs);
-    return isKept && seqs.length > 0 && reached < last;
+  const reachedAt = (atMs: number): number =>
+    advances.findLast((each) => each.atMs <= atMs)?.last ?? firstSeqOf(stream.config) - 1;
+  const mayLagAfter = ({ fromMs, untilMs }: Span): boolean => {
+    const dueMs = untilMs - DELIVERED_WITHIN_MS;
+    const seqs = due.flatMap(({ sentMs, seq }) => (sentMs >= fromMs && sentMs < dueMs ? seq! : []));
+    const last = hasSources(stream.config) ? reachedAt(fromMs) + seqs.length : maxOf(seqs);
+    return seqs.length > 0 && reachedAt(untilMs) < last;
   };
+  const wasBehindAt = (untilMs: number): boolean =>
+    isKept && mayLagAfter({ fromMs: -Infinity, untilMs });
   const noClients = { load: [], loadIn: () => [], workloads: [] };
-  return { ...noClients, copying: [copying], updates, consumers, wasBehindAt };
+  return { ...noClients, copying: [copying], updates, consumers, wasBehindAt, mayLagAfter };
 }
 
 /** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */

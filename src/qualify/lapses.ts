@@ -46,6 +46,17 @@ export function lapsesOf(part: Part, { fromMs, untilMs }: Span, stream: TestedSt
   );
 }
 
+/** Whether a copy or a consumer has waited for long after this time, even if its work was done in the end. */
+export function hasPaused(part: Part, fromMs: number): boolean {
+  if (isRequest(part)) return false;
+  let dueMs = Infinity;
+  for (const { atMs, hasFailed } of part.attempts.toSorted((one, other) => one.atMs - other.atMs)) {
+    if (atMs - Math.max(dueMs, fromMs) > LAPSES.apartMs) return true;
+    dueMs = hasFailed ? Math.min(dueMs, atMs) : Infinity;
+  }
+  return false;
+}
+
 function failuresIn({ attempts, competes = false }: Part, fromMs: number, untilMs: number): Due[] {
   return attempts.filter(
     ({ atMs, hasFailed, failure = '' }) =>

@@ -5,8 +5,7 @@ import type { Span } from './disturbances.js';
 import { dutiesOf, type Due } from './duties.js';
 import {
   AFTERMATH_MS,
-  isRequest,
-  LAPSES,
+  hasPaused,
   lapsesOf,
   openRowOf,
   partsIn,
@@ -59,7 +58,7 @@ export function noteUnmet(stream: TestedStream, span: Span, limitMs: number): vo
     } else if (
       openRowOf(part, span).length > 0 ||
       lapsesOf(part, span, stream).length > 0 ||
-      (!isRequest(part) && hasPaused(part, span))
+      hasPaused(part, span.fromMs + AFTERMATH_MS)
     )
       stream.untested.push(MIXED_WORK);
     else if (isSteady && attempts.length === 0)
@@ -72,16 +71,6 @@ export function isWorking(stream: TestedStream, span: Span): boolean {
   const isFailing = (part: Part): boolean =>
     part.isSteady === true && openRowOf(part, span).length > 0;
   return stream.mixedStalls.length === 0 && !workIn(stream, span).some(isFailing);
-}
-
-/** Whether work has waited for long, even if it was done in the end. */
-function hasPaused({ attempts }: Part, { fromMs }: Span): boolean {
-  let dueMs = Infinity;
-  for (const { atMs, hasFailed } of attempts.toSorted((one, other) => one.atMs - other.atMs)) {
-    if (atMs - Math.max(dueMs, fromMs + AFTERMATH_MS) > LAPSES.apartMs) return true;
-    dueMs = hasFailed ? Math.min(dueMs, atMs) : Infinity;
-  }
-  return false;
 }
 
 function workIn(stream: TestedStream, span: Span): Part[] {

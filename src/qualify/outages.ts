@@ -3,9 +3,10 @@ import { getOrInsert, minOf } from '../base/collections.js';
 import { poll } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
 import type { Disturbances, Outage, Span } from './disturbances.js';
-import { dutiesOf, type Duties, type Duty } from './duties.js';
+import { DELIVERED_WITHIN_MS, dutiesOf, type Duties, type Duty } from './duties.js';
 import {
   AFTERMATH_MS,
+  hasPaused,
   LAPSES,
   lapsesOf,
   openRowOf,
@@ -62,14 +63,24 @@ export function dutiesIn(outage: Outage, duties: Duties, leadMs: number | null):
   return [...stored, ...workloads, ...duties.consumers(leadMs)];
 }
 
-/** Without its last moment, in which the servers return, or requests are under way. */
-function spanOf(outage: Outage): Span {
-  return { ...outage, untilMs: outage.untilMs - GONE_AFTER_MS };
+/** What a stream did in one outage. */
+interface Work {
+  readonly stream: TestedStream;
+  readonly outage: Outage;
+  /** Without its last moment, in which the servers return, or requests are under way. */
+  readonly span: Span;
+  readonly duties: Duties;
+  readonly parts: readonly Part[];
 }
 
-function workIn(stream: TestedStream, outage: Outage): Part[] {
+/** Finding the duties takes time on the thread that carries the routes, so all outages share them. */
+function workIn(stream: TestedStream, outages: readonly Outage[]): Work[] {
+  if (outages.length === 0) return [];
   const duties = dutiesOf(stream, removalsIn(stream));
-  return partsIn(dutiesIn(outage, duties, null), spanOf(outage));
+  return outages.map((outage) => {
+    const span = { ...outage, untilMs: outage.untilMs - GONE_AFTER_MS };
+    return { stream, outage, span, duties, parts: partsIn(dutiesIn(outage, duties, null), span) };
+  });
 }
 
 /** In a short outage, only a success shows that the election is over. A request can have waited for that. */
@@ -82,9 +93,8 @@ function electedMsOf({ attempts }: Part, { fromMs }: Span, earliestMs = 0): numb
 }
 
 /** Whether each kind of steady work has succeeded, and nothing is still failing at the end. */
-function hasWorked(stream: TestedStream, outage: Outage): boolean {
-  const goneMs = outage.fromMs + GONE_AFTER_MS;
-  const span = spanOf(outage);
+function hasWorked({ stream, span, duties, parts }: Work): boolean {
+  const goneMs = span.fromMs + GONE_AFTER_MS;
   const hasBegun = ({ attempts, symptom, isSteady, kind }: Part): boolean =>
     isSteady !== true ||
     // A workload draws its kinds, and a copy or a consumer may have been sent nothing.
@@ -97,17 +107,13 @@ function hasWorked(stream: TestedStream, outage: Outage): boolean {
   };
   const works = (part: Part): boolean =>
     hasBegun(part) && openRowOf(part, span).length === 0 && !hasLapses(part);
-  return (
-    span.untilMs > goneMs &&
-    !dutiesOf(stream, () => Infinity).wasBehindAt(span.untilMs) &&
-    workIn(stream, outage).every(works)
-  );
+  return span.untilMs > goneMs && !duties.wasBehindAt(span.untilMs) && parts.every(works);
 }
 
 /** A copy or a consumer that was sent nothing has not failed, and has not shown that it works either. */
-function wasUsed(stream: TestedStream, outage: Outage): boolean {
-  const goneMs = outage.fromMs + GONE_AFTER_MS;
-  return workIn(stream, outage).every(
+function wasUsed({ span, parts }: Work): boolean {
+  const goneMs = span.fromMs + GONE_AFTER_MS;
+  return parts.every(
     ({ attempts, isSteady, kind }) =>
       isSteady !== true ||
       kind !== undefined ||
@@ -116,37 +122,47 @@ function wasUsed(stream: TestedStream, outage: Outage): boolean {
 }
 
 /** Whether a request has failed so lately that the next of a series may be still to come. */
-function hasJustFailed(stream: TestedStream, outage: Outage): boolean {
-  const span = spanOf(outage);
+function hasJustFailed({ stream, span, parts }: Work): boolean {
   const sinceMs = span.untilMs - LAPSES.apartMs;
-  return workIn(stream, outage).some((part) =>
-    unexplainedIn(part, span, stream).some(({ atMs }) => atMs > sinceMs),
-  );
+  return parts.some((part) => unexplainedIn(part, span, stream).some(({ atMs }) => atMs > sinceMs));
 }
 
-/** Whether any work has failed after the election, even if it went on. */
-function hasLapsed(stream: TestedStream, outage: Outage): boolean {
-  const span = spanOf(outage);
-  return workIn(stream, outage).some((part) => {
+/** Whether any work has failed or paused after the election, even if it went on. */
+function hasLapsed({ stream, span, parts }: Work): boolean {
+  return parts.some((part) => {
     const electedMs = electedMsOf(part, span) + AFTERMATH_MS;
-    return lapsesOf(part, span, stream).some(({ atMs }) => atMs > electedMs);
+    const lapses = lapsesOf(part, span, stream);
+    return lapses.some(({ atMs }) => atMs > electedMs) || hasPaused(part, electedMs);
   });
+}
+
+/** Other faults, such as step-downs, cut an outage into pieces. Those that are long enough to show any work count together. */
+function isLong(outage: Outage, all: readonly Outage[]): boolean {
+  const isAlike = ({ servers }: Outage): boolean => servers.join() === outage.servers.join();
+  const beganMs = all.reduceRight(
+    (fromMs, each) => (each.untilMs === fromMs && isAlike(each) ? each.fromMs : fromMs),
+    outage.fromMs,
+  );
+  const { fromMs, untilMs } = outage;
+  return untilMs - beganMs > ELECTED_WITHIN_MS && untilMs - fromMs > DELIVERED_WITHIN_MS;
 }
 
 /** The topics that its outages leave open. A partition shows too little, because it requires no work of other clients. */
 export function untestedInOutages(stream: TestedStream, disturbances: Disturbances): string[] {
   const all = outagesOf(stream, disturbances);
-  const worked = all.filter((outage) => hasWorked(stream, outage));
-  const proofs = worked.filter(
-    (outage) =>
-      !outage.isPartition &&
-      outage.servers.some((server) => stream.watch.sightings.has(server)) &&
-      wasUsed(stream, outage),
-  );
-  const hasFailed = all.some(
+  const works = workIn(stream, all);
+  const worked = works.filter(hasWorked);
+  const proofs = worked
+    .filter(wasUsed)
+    .map(({ outage }) => outage)
+    .filter(
+      ({ servers, isPartition }) =>
+        !isPartition && servers.some((server) => stream.watch.sightings.has(server)),
+    );
+  const hasFailed = works.some(
     (each) =>
-      each.untilMs - each.fromMs > ELECTED_WITHIN_MS &&
-      (!worked.includes(each) || hasLapsed(stream, each)),
+      isLong(each.outage, all) &&
+      (!worked.includes(each) || hasLapsed(each) || each.duties.mayLagAfter(each.span)),
   );
   const hasReplicas = stream.revisions.configs.some((config) => replicasOf(config) > 2);
   const hasLostLeader = proofs.some(({ led }) => led.includes(stream.name));
@@ -170,8 +186,8 @@ export async function untilWorkingInOutage(
     const untilMs = Date.now();
     if (outage === undefined) return false;
     if (untilMs < outage.fromMs + AWAY_MIN_MS) return true;
-    const soFar = { ...outage, untilMs };
-    if (hasWorked(stream, soFar) && !hasJustFailed(stream, soFar)) return false;
+    const soFar = workIn(stream, [{ ...outage, untilMs }])[0]!;
+    if (hasWorked(soFar) && !hasJustFailed(soFar)) return false;
     const fromMs = getOrInsert(failingFromMs, stream, () => untilMs);
     return untilMs - fromMs < stallLimitOf(stream, limits) + STALL_SHOWS_WITHIN_MS;
   };

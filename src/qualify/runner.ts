@@ -1,4 +1,5 @@
 /** Starts the servers, publishes through the faults, and then gives each stream its own verdict. */
+import { setImmediate } from 'node:timers/promises';
 import { getOrInsert, minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { textOf, type Json } from '../base/json.js';
@@ -329,8 +330,11 @@ export class Runner {
     await unlessAborted(Promise.all(publishing), signal);
     Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
     for (const { untested } of streams.filter(lacksWrites)) untested.push(SKIPPABLE.writes);
-    for (const stream of streams)
+    for (const stream of streams) {
       pushAll(stream.untested, untestedInOutages(stream, this.#disturbances));
+      // The routes between the servers wait for this thread.
+      await setImmediate();
+    }
   }
 
   readonly #noteWait = (stream: string, seen: string | null): void => {

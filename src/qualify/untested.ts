@@ -97,7 +97,7 @@ const REMARKS = new Map([
   [OUTAGES.leader, ' (only followers stayed away for long enough)'],
   [
     OUTAGES.failing,
-    ' (it failed after the election or was behind at the end, without making a stall)',
+    ' (it failed or paused after the election, or was behind at the end, without making a stall)',
   ],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);

@@ -37,7 +37,7 @@ export class ClusterMonitor {
   };
   /** The total time by which this thread was late. The routes between the servers wait for it. */
   lateMs = 0;
-  /** The same after each poll, with the milliseconds since 1970. */
+  /** The same at each look, with the milliseconds since 1970. */
   readonly #lateness: { readonly atMs: number; readonly lateMs: number }[] = [];
 
   constructor(servers: readonly NatsServer[], account: string | null = ACCOUNT) {
@@ -67,9 +67,16 @@ export class ClusterMonitor {
 
   /** @param onPoll  called after each round */
   async run(signal: AbortSignal, onPoll: () => void): Promise<void> {
-    for (;;) {
+    void this.#measureLateness(signal);
+    do {
       await this.refresh();
       onPoll();
+    } while (await passes(POLL_MS, signal));
+  }
+
+  /** It has a timer of its own, because the thread can also be held up during a poll. */
+  async #measureLateness(signal: AbortSignal): Promise<void> {
+    for (;;) {
       const dueMs = performance.now() + POLL_MS;
       if (!(await passes(POLL_MS, signal))) return;
       this.lateMs += Math.max(0, performance.now() - dueMs);

@@ -231,25 +231,49 @@ it('failing work is named, also if the absent server has no replica', () => {
   expect(untestedInOutages(stream, disturbedBy([['n2', 10, 40]]))).toEqual([OUTAGES.failing]);
 });
 
-it.each([
-  [1, []],
-  [0.5, [OUTAGES.failing, ...NONE]],
-])('a copy takes a share of %d until the server is back, and then the rest', (share, topics) => {
-  const [origin, copy] = [streamOf(), streamOf()];
-  const reports = origin.ledger.messages.map(({ id, sentMs }) => {
-    const last = id > 10 && id <= 40 ? 10 + Math.ceil(share * (id - 10)) : id;
-    return { first: 1, last, messages: last, atMs: sentMs };
-  });
-  (copy.watch.sightings as Map<string, unknown>).set('n1', reports);
-  Object.assign(copy, { origin, origins: [origin], consumers: [] });
-  expect(untestedInOutages(copy, disturbedBy([['n2', 10, 40]]))).toEqual(topics);
+it('step-downs do not hide that work fails through an outage', () => {
+  const disturbances = disturbedBy([['n2', 10, 70]]);
+  for (const second of [22, 34, 46, 58]) disturbances.upset(`at ${second}`, second * SECOND, false);
+  expect(untestedInOutages(streamOf(), disturbances)).toEqual([]);
+  expect(untestedInOutages(streamOf({ load: [22, 70] }), disturbances)).toEqual([OUTAGES.failing]);
 });
+
+it.each([
+  [1, false, []],
+  [1, true, []],
+  [0.5, false, [OUTAGES.failing, ...NONE]],
+  [0.5, true, [OUTAGES.failing]],
+])(
+  'a copy takes a share of %d in an outage; its origin removes: %s',
+  (share, mayLackMessages, topics) => {
+    const [origin, copy] = [Object.assign(streamOf(), { mayLackMessages }), streamOf()];
+    const reports = origin.ledger.messages.map(({ id, sentMs }) => {
+      const last = id > 10 && id <= 40 ? 10 + Math.ceil(share * (id - 10)) : id;
+      return { first: 1, last, messages: last, atMs: sentMs };
+    });
+    (copy.watch.sightings as Map<string, unknown>).set('n1', reports);
+    Object.assign(copy, { origin, origins: [origin], consumers: [] });
+    expect(untestedInOutages(copy, disturbedBy([['n2', 10, 40]]))).toEqual(topics);
+  },
+);
 
 it('a message that is acknowledged only after the return is no work in the outage', () => {
   const stream = streamOf();
   for (const each of stream.ledger.messages.slice(10, 14)) each.acknowledgedMs = 14.5 * SECOND;
   expect(untestedInOutages(stream, disturbedBy([['n2', 10, 14]]))).toEqual(NONE);
 });
+
+it.each([
+  [[26, 56], [OUTAGES.failing]],
+  [[26, 30], []],
+] as const)(
+  'a consumer that pauses in %j and then catches up is named: %j',
+  (deliveries, topics) => {
+    expect(untestedInOutages(streamOf({ deliveries }), disturbedBy([['n2', 10, 70]]))).toEqual(
+      topics,
+    );
+  },
+);
 
 it('a message that waits for the election does not date it', () => {
   const stream = streamOf({ load: [12, 17] });

@@ -1,7 +1,7 @@
 /** What the monitor remembers of the servers' reports. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { NatsServer } from '../../../src/nats/servers/server.js';
-import { ClusterMonitor } from '../../../src/testbed/monitor.js';
+import { ClusterMonitor, POLL_MS } from '../../../src/testbed/monitor.js';
 
 type States = Record<string, { first_seq: number; last_seq: number; messages: number }>;
 
@@ -21,6 +21,17 @@ it('remembers how far a stream came, and who held it', async () => {
   await monitor.refresh();
   monitor.gone('n1');
   expect([monitor.furthest('M').last, monitor.holdersOf('M')]).toEqual([70, ['n1']]);
+});
+
+it('counts the time for which this thread is held up during a poll', async () => {
+  const monitor = new ClusterMonitor([serverWith('n1', {})]);
+  const over = new AbortController();
+  onTestFinished(() => over.abort());
+  const cell = new Int32Array(new SharedArrayBuffer(4));
+  let polls = 0;
+  void monitor.run(over.signal, () => polls++ === 0 && Atomics.wait(cell, 0, 0, POLL_MS + 300));
+  await expect.poll(() => polls).toBeGreaterThan(1);
+  expect(monitor.lateMs).toBeGreaterThan(250);
 });
 
 it('counts an erased server only for the streams that it held', async () => {

@@ -21,7 +21,6 @@ import {
   EMPTIED,
   INFO,
   SEVERAL_BLOCKS,
-  SKIPPABLE,
 } from '../../../../src/qualify/untested.js';
 import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
 import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
