@@ -13,6 +13,7 @@ import { Holds } from '../../nats/servers/holds.js';
 import type { Way } from '../../nats/servers/passage.js';
 import { MET, type Look, type Within } from '../../testbed/until.js';
 import { isDebugging } from '../environment.js';
+import { timestamp } from './clock.js';
 import type { Lasting } from './healings.js';
 import { isCommand, run, type Running } from './launch.js';
 import { LogEcho } from './log-echo.js';
@@ -111,6 +112,9 @@ export class Service implements AsyncDisposable {
   #restart: NodeJS.Timeout | undefined;
   /** Whether an armed fault puts the restart off. */
   #isKeptDown = false;
+  readonly #stops: { readonly fromMs: number; untilMs: number }[] = [];
+  /** The latest process that an armed fault has killed. It is not to blame for a shutdown that this ends. */
+  #struck: Running | null = null;
   #exits = 0;
   /** When and how a process last ended by itself. */
   #lastExit = { atMs: 0, text: '' };
@@ -199,7 +203,18 @@ export class Service implements AsyncDisposable {
     if (options.within !== undefined) parsePositiveDuration('stop: within', options.within);
     const running = this.#takeDown();
     running.survey();
-    return this.#stop(running, options);
+    const stop = { fromMs: timestamp(), untilMs: Infinity };
+    this.#stops.push(stop);
+    return this.#stop(running, options).finally(() => (stop.untilMs = timestamp()));
+  }
+
+  /**
+   * Whether the test was stopping it at this time.
+   *
+   * @internal
+   */
+  wasStoppingAt(atMs: number): boolean {
+    return this.#stops.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs);
   }
 
   /** Stops the service and starts it again, like a deployment. `within` limits the start. */
@@ -360,6 +375,7 @@ export class Service implements AsyncDisposable {
   async interrupt(signal: 'SIGKILL' | 'SIGTERM', whileDown?: () => Promise<void>): Promise<number> {
     const running = this.#current!;
     const { stopWithin: within = STOP_WITHIN } = this.#options;
+    if (signal === 'SIGKILL') this.#struck = running;
     const ending = signal === 'SIGKILL' ? this.#kill(running) : this.#stop(running, { within });
     if (signal === 'SIGKILL') this.proxies.observer.onKill();
     await (whileDown === undefined ? ending : this.#keepDown(running, ending.then(whileDown)));
@@ -484,6 +500,7 @@ export class Service implements AsyncDisposable {
       'SIGTERM',
       parsePositiveDuration('within', unlessDebugging(within)),
     );
+    if (this.#struck === running) return { shutdown: 'killed' };
     const isKilled = shutdown === 'killed';
     if (isKilled) this.#recordFault('kill', ` (still running ${within} after SIGTERM)`);
     const isWrong = isKilled ? limit !== undefined : shutdown === 'failed';

@@ -495,6 +495,13 @@ describe('the paths through a handler', () => {
     ]);
   });
 
+  it('the last handler gets only an error if a publish follows that may not come again', () => {
+    const points = pointsOf(publishing(inTurn([{}, {}, {}, {}]), 60_000), 'refusePublish');
+    expect(points.filter(({ nth }) => nth === 4).map(({ response }) => response)).toEqual([
+      'error',
+    ]);
+  });
+
   it('hold no message back, but for the usual one and for a recovery', () => {
     const baseline = publishing(inTurn([{}, {}, {}, { end: 'term' }, {}]));
     const unheld = (fault: ServiceFault, arm = {}): Set<unknown> => {
@@ -545,9 +552,7 @@ describe('the paths through a handler', () => {
     const baseline = publishing(inTurn([{}, {}, {}]), -5);
     const long = pointsOf(baseline, 'refusePublish').filter((each) => each.response === 'noLeader');
     expect(long.map(({ nth }) => nth)).toEqual([2]);
-    expect(untestedIn(baseline, 'refusePublish')).toContain(
-      'a refusal of more than 1 s or of the last publish on in.>',
-    );
+    expect(untestedIn(baseline, 'refusePublish')).toContain('a refusal of more than 1 s on in.>');
     expect(untestedIn(publishing(inTurn([{}, {}])), 'refusePublish')).not.toContain('a refusal');
   });
 });

@@ -23,7 +23,7 @@ import { getsIds } from './time-limits.js';
 export interface KnownService {
   readonly name: string;
   readonly steps: readonly TimedStep[];
-  /** With its dependencies, since it was ready. */
+  /** With its dependencies, since it was ready, unless the test was stopping it. */
   readonly exchanges: readonly Exchange[];
   readonly instances: number;
   /** Whether an instance never connected through its proxies. */
@@ -143,7 +143,8 @@ export async function observeBaseline(
       steps: withRareStatuses(withDuplicates(withOccurrences(steps), streams), streams),
       exchanges: traffic.exchanges.all.filter(
         ({ service, atMs }) =>
-          names.includes(service) && atMs >= (traffic.readyMs.get(service) ?? Infinity),
+          atMs >= (traffic.readyMs.get(service) ?? Infinity) &&
+          own.some((each) => each.name === service && !each.wasStoppingAt(atMs)),
       ),
       instances: own.length,
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),

@@ -8,6 +8,7 @@ import type { PlannedTrial } from './plan.js';
 import {
   endsWithRepeated,
   isFollowedInHandler,
+  isForRepeated,
   isOnlyForRepeated,
   publishesAt,
 } from './publish-sites.js';
@@ -29,13 +30,17 @@ export function withEachResponse(find: PointFinder): PointFinder {
     const goals = found.map((goal) =>
       endsWithRepeated(goal.points.at(-1)!, baseline) ? goal : withoutLast(goal),
     );
+    // An error meets only one message, so it spares the requests that follow.
+    const single = found.map((goal) =>
+      isForRepeated(goal.points.at(-1)!, baseline) ? goal : withoutLast(goal),
+    );
     const long = goals
       .filter(comesAgain)
       .map((goal) => (isReplaced(goal, baseline) ? goal : withoutLast(goal)));
     const both = long.filter(isFollowed);
     return [
       ...goals,
-      ...goalsWith({ response: 'error' }, goals),
+      ...goalsWith({ response: 'error' }, single),
       ...goalsWith(
         { response: 'electionEnds' },
         goals.filter((goal) => isFollowed(goal) && !comesAgain(goal)),
@@ -88,7 +93,5 @@ export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baselin
   const sites = listed([...new Set(short.map(siteText))]);
   return short.length === 0
     ? []
-    : [
-        `a refusal of more than 1 s or of the last publish on ${sites} (some are for a NATS request or outside a handler)`,
-      ];
+    : [`a refusal of more than 1 s on ${sites}, for a NATS request or outside a handler`];
 }

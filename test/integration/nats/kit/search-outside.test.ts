@@ -123,10 +123,45 @@ onServers('the search outside NATS', () => {
       const { verdict, trials } = await searches.search(testOf('stream'), {
         only: ['killBeforeDependencyRequest'],
       });
-      expect(verdict).toBe('held');
+      expect(verdict).toBe('ok');
       const last = trials.filter(({ point }) => point?.nth === IDS.length);
-      expect(last.map(({ point }) => point!.exchange)).toEqual([1, 2, 3, 4]);
+      // Quick handlers can look like a batch, which gets each point twice.
+      expect(new Set(last.map(({ point }) => point!.exchange))).toEqual(new Set([1, 2, 3, 4]));
     });
+
+    it("a goodbye in the test's own stop gets no fault, and hides no last message", async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        await using store = await openStore();
+        const jobs = await nats.stream(JOBS);
+        const env = {
+          MISTAKE: 'adds again',
+          SAYS_GOODBYE: '1',
+          DB: await nats.dependency(store.url),
+        };
+        const service = await nats.service(PROGRAM, { ...IN_FIXTURES, env });
+        await jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
+        await nats.settled();
+        await service.stop();
+      };
+      const { verdict, trials } = await searches.search(test, {
+        only: ['killBeforeDependencyResponse'],
+      });
+      expect(verdict).toBe('ok');
+      expect(trials.map(({ point }) => point?.nth)).toContain(IDS.length);
+    });
+
+    it("a kill in the test's own restart is not blamed on the service", () =>
+      withNats(async ({ nats }) => {
+        nats.arm({ fault: 'killBeforeDependencyResponse', at: 'ready', exchange: 1 });
+        await using store = await openStore();
+        const jobs = await nats.stream(JOBS);
+        const env = { SAYS_GOODBYE: '1', DB: await nats.dependency(store.url) };
+        const service = await nats.service(PROGRAM, { ...IN_FIXTURES, env });
+        await service.restart();
+        await jobs.publish([{ subject: 'jobs.a', body: 'a' }]);
+        await nats.settled();
+        expect(store.keys).toContain('a');
+      }, searches.onOneServer()));
 
     it('with recoverWithin, new work follows a fault under load', () =>
       withNats(async (context) => {
