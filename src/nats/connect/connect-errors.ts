@@ -77,7 +77,8 @@ function refusalByText(error: unknown, isUnreached: boolean, { names = FLAGS }: 
   if (/\bSSL\b|:ssl3?_/.test(why)) return ['usage', 'the server does not answer in TLS'];
   if (/self-signed certificate|unable to (verify|get)/.test(why)) {
     const advice = `${names.authority} names an authority to trust`;
-    return ['usage', `its certificate is not trusted (${plain(why)}): ${advice}`];
+    // Newer versions of Node add advice about their own flags.
+    return ['usage', `its certificate is not trusted (${plain(why.split(';')[0]!)}): ${advice}`];
   }
   const isClosed = isUnreached || !(error instanceof Error);
   return [isClosed ? 'timeout' : 'usage', `cannot be reached (${plain(why)})`];
