@@ -18,7 +18,7 @@ export interface Part extends Duty {
   readonly kind?: string;
 }
 
-export function isRequest({ symptom, consumer }: Part): boolean {
+function isRequest({ symptom, consumer }: Part): boolean {
   return symptom === 'unavailable' && consumer === undefined;
 }
 
