@@ -85,7 +85,7 @@ const REMARKS = new Map([
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
-  [MIXED_LEADER, ' (none led an old server in the stream, or in one of its consumers)'],
+  [MIXED_LEADER, ' (in the stream or a consumer, none led old servers to the end of a wait)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],

@@ -3,11 +3,12 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import type { Json } from '../../../../src/base/json.js';
 import { findServer } from '../../../../src/nats/servers/binary.js';
 import type { Comparison } from '../../../../src/qualify/report/compare.js';
 import type { StreamsSweepSummary } from '../../../../src/qualify/report/sweep.js';
 import type { StreamsSummary } from '../../../../src/qualify/run.js';
-import { MIXED_LEADER } from '../../../../src/qualify/untested.js';
+import { MIXED_WORK } from '../../../../src/qualify/untested.js';
 import { lockstep, type Ended } from '../../../support/cli.js';
 import { blockOf, shapeOf } from '../../../support/docs/blocks.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -49,6 +50,18 @@ function wrapped(script: string): string {
 
 function run(scenario: string, ...flags: string[]): ReturnType<typeof command> {
   return command(['run', scenario, '--on', 'nats', ...flags]);
+}
+
+/** The streams in which a server was elected after its own upgrade, and before the third. */
+function leadersBeforeLastUpgrade(dir: string): unknown[] {
+  const lines = readFileSync(join(dir, 'events.ndjson'), 'utf8').trim().split('\n');
+  const upgraded = new Set<unknown>();
+  return lines.flatMap((line) => {
+    const { kind, slot, stream, consumer } = JSON.parse(line) as Json;
+    if (kind === 'fault') upgraded.add(slot);
+    const isMixed = upgraded.has(slot) && upgraded.size < 3;
+    return kind === 'leader' && consumer === null && isMixed ? [stream] : [];
+  });
 }
 
 onServers('streams on servers', () => {
@@ -129,13 +142,16 @@ onServers('streams on servers', () => {
     'a rolling upgrade restarts each server with the new binary',
     async () => {
       const flags = ['--nats-server', WITH_8152!, '--upgrade-to', FIXED!];
-      const { json } = await run('nats/rolling-upgrade', ...flags);
+      const { json, dir } = await run('nats/rolling-upgrade', ...flags);
       const { verdict, faults, streams, endedOn, notTestedByStream } = json as StreamsSummary;
       expect(faults.map(({ server }) => server)).toEqual(['n1', 'n2', 'n3']);
       expect(endedOn).toEqual({ n1: '2.14.1', n2: '2.14.1', n3: '2.14.1' });
       expect(streams.map(({ servers }) => servers.length)).toEqual([3, 3, 1, 3, 3]);
-      expect(Object.values(notTestedByStream).flat()).not.toContain(MIXED_LEADER);
       expect(verdict).toBe('held');
+      // On a busy machine a leader may not last through its wait, so the servers' logs have to show it.
+      const leaders = leadersBeforeLastUpgrade(dir);
+      for (const name of ['ORDERS', 'MIRROR', 'LATEST', 'CACHE'])
+        if (!notTestedByStream[name]!.includes(MIXED_WORK)) expect(leaders).toContain(name);
     },
   );
 
