@@ -648,13 +648,23 @@ describe('an instance with siblings has to work again after every fault', () => 
   ])('and what the others have to do, if they %s', (_, steps, arm, expected) => {
     const baseline = baselineOf(messages, { hasSiblings: true, steps });
     const { trials } = planSearch(baseline, { ...optionsOf(...faults, 'serverRestart'), arm });
-    const others = trials.map(({ point }) => point).filter(({ alone }) => alone !== true);
+    const others = trials.map(({ point }) => point).filter(({ alone }) => alone === undefined);
     expect(
       others.map((point) => [
         point.fault,
         (['othersAlone', 'together'] as const).find((flag) => point[flag]),
       ]),
     ).toEqual(expected);
+  });
+
+  it.each([
+    ['no request', shared, []],
+    ['requests', withRequests(HTTP, 'shop', 'shop-2'), ['killBeforeAck', 'killAfterAck']],
+  ])('with %s, these kills also come while all stay connected', (_, steps, expected) => {
+    const baseline = baselineOf(messages, { hasSiblings: true, steps });
+    const { trials } = planSearch(baseline, optionsOf(...faults));
+    const connected = trials.flatMap(({ point }) => (point.alone === false ? point.fault : []));
+    expect([...new Set(connected)]).toEqual(expected);
   });
 });
 

@@ -12,7 +12,7 @@ import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { responseOf } from './responses.js';
 import { groupBy } from './sites.js';
-import { hasSiblings, isForTeam, teamGoals } from './team-points.js';
+import { connectedGoals, hasSiblings, isForTeam, teamGoals } from './team-points.js';
 
 export interface PlannedTrial {
   readonly point: FaultPoint;
@@ -50,7 +50,9 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
     const planned = [...found, ...queued, ...overtakenGoals(fault, found, baseline)]
       .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
       .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
-    const ofTeams = hasTeamGoals ? teamGoals(fault, found, baseline) : [];
+    const ofTeams = hasTeamGoals
+      ? [...teamGoals(fault, found, baseline), ...connectedGoals(fault, found, baseline)]
+      : [];
     for (const goal of [...planned, ...ofTeams]) {
       for (const [round, where] of goal.points.entries()) {
         const keepsOrder = goal.path !== undefined && needsNoHold(fault, options);
@@ -60,7 +62,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
         const isAlone = options.needsLaterWork && hasSiblings(point, baseline) && !isForTeam(point);
         rounds.push({
           round: isSlow(fault) || awaitsTimeOut(point) ? Number.MAX_SAFE_INTEGER : round,
-          point: isAlone ? { ...point, alone: true } : point,
+          point: isAlone ? { ...point, alone: point.alone ?? true } : point,
           goal,
         });
       }

@@ -35,6 +35,7 @@ export function pointText(point: FaultPoint): string {
     point.sameInstance === true && 'same instance',
     point.othersAlone === true && 'others alone',
     point.together === true && 'together',
+    point.alone === false && 'all connected',
     point.dueAtStart === true && 'due at its start',
     point.staysOpen === true && 'open connection',
     point.begins === 'beforeResponse' && 'before the response',

@@ -24,6 +24,22 @@ export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline:
   });
 }
 
+/** A disconnect can repair another instance, as by clearing its cache. That shows if the test asks the service. */
+export function connectedGoals(
+  fault: ServiceFault,
+  goals: readonly Goal[],
+  { services }: Baseline,
+): Goal[] {
+  const { hits, frame } = FAULTS[fault];
+  if (hits !== 'process' || frame === null) return [];
+  const asked = services.filter(
+    (each) => each.hasSiblings && each.steps.some(({ kind }) => kind === 'request'),
+  );
+  return goals
+    .filter(({ points: [where] }) => asked.some(({ name }) => name === where!.service))
+    .map((goal) => ({ ...goal, points: [{ ...goal.points[0], alone: false }], isRepeat: true }));
+}
+
 export function hasSiblings({ service }: FaultPoint, { services }: Baseline): boolean {
   return services.some((each) => each.hasSiblings && each.name === (service ?? each.name));
 }
