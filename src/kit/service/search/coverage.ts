@@ -414,7 +414,10 @@ export class Coverage {
     const followed = new Set(
       passed.flatMap(({ trial, goal }) => (trial.recoveryMs === null ? [] : goal)),
     );
-    const idle = passed.filter(({ goal }) => !followed.has(goal));
+    // While all stay connected, another instance may finish the work. The same point also comes without that.
+    const idle = passed.filter(
+      ({ goal, trial }) => !followed.has(goal) && trial.point!.alone !== false,
+    );
     if (idle.length === 0) return [];
     const first = pointText(idle[0]!.trial.point!);
     const others = idle.length === 1 ? '' : ` and ${counted(idle.length - 1, 'other point')}`;
