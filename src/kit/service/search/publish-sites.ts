@@ -216,19 +216,13 @@ export function isOnlyForRepeated(
     .every((step) => ends.get(step)?.every(comesAgain) === true);
 }
 
-/** Whether the point's publish is for such a message. */
-export function isForRepeated(point: Point, { services }: Baseline): boolean {
-  const { steps } = services.find(({ name }) => name === point.service)!;
-  const own = publishesAt(point, steps)[(point.nth ?? 1) - 1];
-  return own !== undefined && endsAfter(steps).get(own)?.every(comesAgain) === true;
-}
-
-/** Whether the point's publish is for such a message, and so is each like it that follows. */
-export function endsWithRepeated(point: Point, { services }: Baseline): boolean {
+/** Whether the point's publish is for such a message, and so is each like it that follows, up to `count` in all. */
+export function areForRepeated(point: Point, { services }: Baseline, count: number): boolean {
   const { steps } = services.find(({ name }) => name === point.service)!;
   const ends = endsAfter(steps);
+  const first = (point.nth ?? 1) - 1;
   return publishesAt(point, steps)
-    .slice((point.nth ?? 1) - 1)
+    .slice(first, first + count)
     .every((step) => ends.get(step)?.every(comesAgain) === true);
 }
 

@@ -6,9 +6,8 @@ import { shortWindows } from './blind-spots.js';
 import { goalsWith, type Goal, type PointFinder } from './goal.js';
 import type { PlannedTrial } from './plan.js';
 import {
-  endsWithRepeated,
+  areForRepeated,
   isFollowedInHandler,
-  isForRepeated,
   isOnlyForRepeated,
   publishesAt,
 } from './publish-sites.js';
@@ -27,20 +26,19 @@ export function withEachResponse(find: PointFinder): PointFinder {
     const { baseline } = setting;
     const comesAgain = ({ points }: Goal): boolean => isOnlyForRepeated(points[0]!, baseline);
     const isFollowed = ({ points }: Goal): boolean => isFollowedInHandler(points[0]!, baseline);
-    const goals = found.map((goal) =>
-      endsWithRepeated(goal.points.at(-1)!, baseline) ? goal : withoutLast(goal),
-    );
-    // An error meets only one message, so it spares the requests that follow.
-    const single = found.map((goal) =>
-      isForRepeated(goal.points.at(-1)!, baseline) ? goal : withoutLast(goal),
-    );
+    const meeting = (count: number): Goal[] =>
+      found.map((goal) =>
+        areForRepeated(goal.points.at(-1)!, baseline, count) ? goal : withoutLast(goal),
+      );
+    const goals = meeting(Infinity);
     const long = goals
       .filter(comesAgain)
       .map((goal) => (isReplaced(goal, baseline) ? goal : withoutLast(goal)));
     const both = long.filter(isFollowed);
     return [
       ...goals,
-      ...goalsWith({ response: 'error' }, single),
+      // An error meets only one message, so it spares the requests that follow.
+      ...goalsWith({ response: 'error' }, meeting(1)),
       ...goalsWith(
         { response: 'electionEnds' },
         goals.filter((goal) => isFollowed(goal) && !comesAgain(goal)),
