@@ -12,7 +12,8 @@ import { setMaxListeners } from 'node:events';
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
-import { ruleError } from '../../../src/base/errors.js';
+import { ruleError, toErrorData } from '../../../src/base/errors.js';
+import { isObject, objectOf } from '../../../src/base/json.js';
 import { parseCount } from '../../../src/base/units.js';
 import { ARTIFACTS_DIR } from '../../../src/io/layout.js';
 import { defaultBinary } from '../../../src/nats/servers/binary.js';
@@ -88,11 +89,19 @@ async function main(words: readonly string[]): Promise<number> {
   return goals.every(({ isMet }) => isMet) ? 0 : 1;
 }
 
-/** Creates the file, so that a bad path fails at once. */
+/** Creates the file, so that a bad path fails at once. Errors: usage. */
 function resultsIn(out: string | undefined): Result[] {
   if (out === undefined) return [];
-  const lines = readFileSync(out, { encoding: 'utf8', flag: 'a+' }).split('\n');
-  return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Result);
+  try {
+    const lines = readFileSync(out, { encoding: 'utf8', flag: 'a+' }).split('\n');
+    const results = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as unknown);
+    if (!results.every((each) => isObject(objectOf(each)['service'])))
+      throw new Error('a line is no result');
+    return results as Result[];
+  } catch (error) {
+    const { message } = toErrorData(error);
+    throw ruleError('--out', `${message}: name a new file, or one that --out has written`);
+  }
 }
 
 async function measure(forEach: ForEach, out: string | undefined): Promise<Result[]> {
