@@ -67,6 +67,10 @@ const KNOWN: readonly KnownBug[] = [
       purges(finding),
   },
   {
+    title: 'A purge of one subject makes a consumer forget acknowledgements',
+    isLike: (finding) => finding.parts?.includes('confirmed messages') === true && purges(finding),
+  },
+  {
     title: 'A crash brings back a message of a purged subject',
     isLike: ({ symptom, parts = [] }) => symptom === 'revived' && parts.includes(PUSHED_OUT),
   },

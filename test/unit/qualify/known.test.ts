@@ -51,6 +51,8 @@ it.each<[Symptom, string, string[], boolean]>([
   ['skipped', 'first deliveries', ['deletes'], false],
   ['duplicated', 'message ids', ['messageIds', 'deletes'], true],
   ['duplicated', 'message ids', ['messageIds'], false],
+  ['redelivered', 'confirmed messages', ['deletes'], true],
+  ['redelivered', 'confirmed messages', ['batches'], false],
   ['revived', 'pushed out', ['rollups'], true],
   ['revived', 'removals', ['rollups'], false],
 ])('%s %s with the workloads %j are a bug of the manual: %s', (symptom, part, workloads, is) => {
