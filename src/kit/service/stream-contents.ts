@@ -3,11 +3,11 @@ import { listOf, numberOf, objectOf, type Json } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { describe } from '../../nats/jetstream/descriptions.js';
-import { filtersOf, isDurable, listConsumers, type TestbedClient } from '../../testbed/client.js';
+import { filtersOf, listConsumers, type TestbedClient } from '../../testbed/client.js';
 import { matches } from '../../verify/selection.js';
-import { streamFacts } from '../../verify/stream-facts.js';
+import { streamFacts, type StreamFacts } from '../../verify/stream-facts.js';
 import { StreamMessage } from './messages.js';
-import { sequencesText } from './records.js';
+import { sequencesText, type StreamRecord } from './records.js';
 import { beyondLimits } from './removals.js';
 import type { TestParts } from './test-parts.js';
 
@@ -57,7 +57,7 @@ export async function readContents(
   };
 }
 
-/** The removed messages that no limit, no retention and no request of the test explains. */
+/** The messages that a service has removed, and those whose removal no limit, no retention and no request of the test explains. */
 export async function findDestroyed(
   name: string,
   { messages, removed }: StreamContents,
@@ -67,18 +67,26 @@ export async function findDestroyed(
   const { client, traffic } = parts;
   // A message that arrived during the reading may have pushed out another.
   const facts = streamFacts(await client.requestWithRetries((admin) => admin.streamInfo(name)));
+  const open = removed.without(givenUp(traffic.stream(name), facts));
   const rest = beyondLimits(facts, messages, removed, Date.now()).without(
-    traffic.ownRemovals.of(name),
+    traffic.removals.by('test', name),
   );
-  if (facts.retention === 'interest')
-    return rest.intersect(await stillWanted(name, messages, parts));
-  if (facts.retention !== 'workqueue') return rest;
-  const unfinished = traffic
-    .stream(name)
-    .consumers.reduce((seqs, { acked, refused }) => seqs.without(acked).without(refused), rest);
-  return unfinished.count > 0 && (await hasUnseenReader(name, parts))
-    ? new IntervalSet()
-    : unfinished;
+  // A limit that would have removed them later does not excuse a service.
+  const destroyed = open.intersect(traffic.removals.by('service', name));
+  if (rest.count === 0 || (facts.retention === 'workqueue' && (await hasUnseenReader(name, parts))))
+    return destroyed;
+  const wanted = facts.retention === 'interest' ? await stillWanted(name, messages, parts) : open;
+  for (const { first, last } of rest.intersect(wanted)) destroyed.add(first, last);
+  return destroyed;
+}
+
+/** The messages of a queue that its workers have finished or refused. A service may delete those, as after a dead letter. */
+function givenUp({ consumers }: StreamRecord, { retention }: StreamFacts): IntervalSet {
+  const seqs = new IntervalSet();
+  for (const { acked, refused } of retention === 'limits' ? [] : consumers)
+    for (const { first, last } of [...refused, ...(retention === 'workqueue' ? acked : [])])
+      seqs.add(first, last);
+  return seqs;
 }
 
 /** An interest stream drops the others. These have not reached a consumer that was there for them. */
@@ -91,7 +99,7 @@ async function stillWanted(
   for (const listed of await client.requestWithRetries(listConsumers)) {
     if (listed.stream !== name || traffic.isOpaque) continue;
     const { creation, delivered } = traffic.stream(name).consumer(listed.name);
-    if (creation === null || !isDurable(listed)) continue;
+    if (creation === null) continue;
     const filters = filtersOf(listed.info);
     for (const { seq, subject, atMs } of messages) {
       const isDue = atMs > creation.sinceMs && seq >= creation.start && !delivered.has(seq);

@@ -428,7 +428,11 @@ export class ClientObserver implements ConnectionObserver {
 
   #onResponse(response: MessageFrame, request: OpenRequest, connection: Connection): boolean {
     const { frame, label, key, sentMs, mayBeStored, isAmbiguous } = request;
-    if (this.#service === null) this.#traffic.ownRemovals.add(frame, response.payload);
+    this.#traffic.removals.add(
+      this.#service === null ? 'test' : 'service',
+      frame,
+      response.payload,
+    );
     this.#traffic.requests.delete(response.subject);
     const parse = (): unknown => JSON.parse(response.payload.toString());
     if (createsConsumer(frame.subject)) this.#onConsumerCreated(objectOf(attempt(parse)));

@@ -4,7 +4,7 @@ import { Redactor } from '../../../base/redactor.js';
 import type { ListedConsumer } from '../../../testbed/client.js';
 import { timestamp } from '../clock.js';
 import { Exchanges } from '../outside/exchanges.js';
-import { OwnRemovals } from '../own-removals.js';
+import { RequestedRemovals } from '../requested-removals.js';
 import { StreamRecord } from '../records.js';
 import type { AckKind, MessageFrame } from './protocol.js';
 
@@ -107,7 +107,7 @@ export class Traffic {
   readonly readyMs = new Map<string, number>();
   /** By service: how many messages the test had sent by then. */
   readonly sentAtReady = new Map<string, number>();
-  readonly ownRemovals = new OwnRemovals((name) => this.stream(name));
+  readonly removals = new RequestedRemovals((name) => this.stream(name));
   /** By reply subject. */
   readonly requests = new Map<string, OpenRequest>();
   /** The requests that clients have received, by reply subject. Another client may answer them. */

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { connect, type NatsConnection } from 'nats';
+import { AckPolicy, connect, type NatsConnection } from 'nats';
 import { afterAll, describe } from 'vitest';
 import {
   expect,
@@ -272,6 +272,29 @@ describe('nats: on one server', () => {
     expect(await stream.messages()).toHaveLength(6);
     await nats.service(purging('JOBS'), { ready: 'purged' });
     await expect(stream.messages()).rejects.toThrow('JOBS no longer holds seq 4 to 6,');
+  });
+
+  test.for([
+    [{ max_msgs: 2 }, {}],
+    [{ max_msgs_per_subject: 2 }, {}],
+    [{ retention: 'interest' }, {}],
+    [
+      { allow_msg_schedules: true },
+      { 'Nats-Schedule': '@at 2099-01-01T00:00:00Z', 'Nats-Schedule-Target': 'jobs.due' },
+    ],
+  ] as const)('%j does not excuse the purge of a service', async ([config, headers], { nats }) => {
+    const stream = await nats.stream({ ...JOBS, ...config });
+    const { consumers } = await (await openClient(nats)).jetstreamManager();
+    const hourNs = 3_600e9;
+    await consumers.add('JOBS', {
+      name: 'mail',
+      ack_policy: AckPolicy.Explicit,
+      inactive_threshold: hourNs,
+    });
+    await stream.publish({ subject: 'jobs.a', headers });
+    await nats.service(purging('JOBS'), { ready: 'purged' });
+    await stream.publish(jobs(3));
+    await expect(stream.messages()).rejects.toThrow('JOBS no longer holds seq 1,');
   });
 
   test('messages() of a bucket accepts purged keys', async ({ nats }) => {
