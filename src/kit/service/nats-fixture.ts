@@ -320,7 +320,7 @@ export class NatsFixture implements AsyncDisposable {
       isSettling: () => this.#settling > 0,
     };
     const armed = new ArmedFault(point, options, target, expected);
-    if (armed.needsPacing) this.pace();
+    if (armed.needsPacing) this.pace(expected?.sentByTest ?? point.nth ?? 1);
     return (this.#armed = armed);
   }
 
@@ -329,8 +329,8 @@ export class NatsFixture implements AsyncDisposable {
    *
    * @internal
    */
-  pace(): void {
-    this.#pacer = new Pacer(this);
+  pace(total: number): void {
+    this.#pacer = new Pacer(this, total);
   }
 
   /**

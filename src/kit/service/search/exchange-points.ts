@@ -1,14 +1,12 @@
 /** The points at the exchanges of a service with its dependencies. */
-import { minOf } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { endOf } from './batches.js';
 import { betweenMessages } from './between-messages.js';
-import { fits, indexesOf, shapesOf, unorderedShapes, type Shape } from './exchange-shapes.js';
+import { bySizeAlone, fits, shapesOf, type Shape } from './exchange-shapes.js';
 import {
   absent,
   goalsWith,
@@ -18,6 +16,16 @@ import {
   type Point,
   type PointFinder,
 } from './goal.js';
+import {
+  edgesOf,
+  exchangesFor,
+  handlerGoals,
+  handlerOf,
+  longestOf,
+  missesLast,
+  SAMPLE,
+  type Handler,
+} from './handler-exchanges.js';
 import { idleBefore, idleBeforeEach, nextNumbers } from './idle-points.js';
 import {
   afterLastOpening,
@@ -28,17 +36,15 @@ import {
   outageWithoutWork,
 } from './kept-connections.js';
 import { AFTERMATH_MS } from './pacer.js';
-import { allPathsOf, deliveryKey } from './paths.js';
+import { allPathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
-import { sitesIn, type Site, type Source } from './sites.js';
+import { sitesIn, type Site } from './sites.js';
 import { idlePoint } from './work-points.js';
 
 /** For each kind of message, and for the work outside handlers. Of more, the first and the last count. */
 const EXCHANGES_MAX = 16;
 /** For each kind of message, and the same for orderly closes. Each costs the length of the outage. */
 const OUTAGES_MAX = 4;
-/** How much of a long test and a long handler is looked at. */
-const SAMPLE = { messages: 20, exchanges: 500 };
 
 /** What a service asks of one dependency. */
 interface Use {
@@ -51,6 +57,8 @@ interface Use {
    * may create what the others find, and the last may complete it. Or they only connect, which need not recur.
    */
   readonly edges: readonly (readonly Goal[])[];
+  /** Whether the last message that needs it on some path gets no point. */
+  readonly missesLast: boolean;
   /** The names of those paths. */
   readonly needing: readonly string[];
   readonly background: readonly Goal[];
@@ -64,28 +72,6 @@ interface Use {
   readonly setsUpLast: boolean;
   /** Whether it uses one for more than a single exchange. */
   readonly keepsConnections: boolean;
-}
-
-/** The exchanges for one message, which is the nth of its source. */
-interface Handled {
-  readonly nth: number;
-  readonly step: TimedStep;
-  readonly own: readonly Exchange[];
-}
-
-interface Confirmed extends Handled {
-  /** How many of its exchanges came before its ack or reply. */
-  readonly awaited: number;
-}
-
-/** What the messages of one kind needed, when they came one at a time. */
-interface Handler extends Pick<Goal, 'path'> {
-  readonly source: Source;
-  readonly all: readonly Handled[];
-  readonly usual: readonly Handled[];
-  readonly typical: Handled;
-  /** Some of the last ones that have an ack or a reply. */
-  readonly tail: readonly Confirmed[];
 }
 
 /** Only a response shows whether a poll has found something. */
@@ -113,11 +99,8 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
   };
 }
 
+export const atDependencyRequests = alsoAtLast(atExchanges('request'));
 export const atResponses = alsoAtLast(atExchanges('response'));
-
-export const atSomeRequests = alsoAtLast(({ baseline }) =>
-  unlessUnused(baseline, (use) => someExchanges(use, 'request')),
-);
 
 function someExchanges(use: Use, part: ExchangePart): Goal[] {
   return groupsOf(use).flatMap((own) =>
@@ -232,6 +215,9 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage or an orderly close at a middle exchange of ${between}`]
         : []),
+      ...(use.missesLast
+        ? [`a fault at the last exchanges of ${between} for some kind of message`]
+        : []),
       ...(use.setsUpLast
         ? [
             `an outage of ${dependency} before the last message, for which ${service.name} sets something up`,
@@ -279,10 +265,16 @@ function usesIn(baseline: Baseline): Use[] {
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
       const late = inTurn.filter(({ atMs }) => atMs > lastMs).slice(0, SAMPLE.exchanges);
       const polls = !areGoodbyes(late, inTurn);
-      const handled = [...paths, ...(polls ? [] : paths.flatMap(longestOf))];
+      const pollsOften = polls && shapesOf(late.map(bySizeAlone)).some(({ nth }) => nth > 1);
+      const handled = [...paths, ...(pollsOften ? [] : paths.flatMap(longestOf))];
       const handlers = handled
         .map((each) => handlerGoals(each, polls, where))
         .filter(({ length }) => length > 0);
+      const edges = paths
+        .flatMap((each) => edgesOf(each, pollsOften))
+        .map((each) =>
+          handlerGoals(each, polls, where).map((goal) => ({ ...goal, mayNotRecur: true })),
+        );
       // A poll may have fallen into the time of a handler.
       const known = paths
         .flatMap(({ typical }) => shapesOf(typical.own))
@@ -318,11 +310,8 @@ function usesIn(baseline: Baseline): Use[] {
         service,
         dependency,
         handlers,
-        edges: paths
-          .flatMap((each) => edgesOf(each, polls))
-          .map((each) =>
-            handlerGoals(each, polls, where).map((goal) => ({ ...goal, mayNotRecur: true })),
-          ),
+        edges,
+        missesLast: paths.some((each) => missesLast(each, [...handlers, ...edges].flat())),
         needing: paths.filter(needsAny).map(({ of }) => of),
         background,
         ...loaded,
@@ -501,112 +490,6 @@ function hasBacklog(steps: readonly TimedStep[]): boolean {
     busy.add(service);
   }
   return false;
-}
-
-function handlerOf(
-  site: Site<TimedStep>,
-  steps: readonly TimedStep[],
-  exchanges: readonly Exchange[],
-): Handler {
-  const handledFrom = (first: number): Handled[] =>
-    site.steps.slice(first, first + SAMPLE.messages).map((step, at) => ({
-      nth: site.places[first + at]!,
-      step,
-      own: exchangesFor(step, steps, exchanges),
-    }));
-  const all = handledFrom(0);
-  // The first message opens connections and prepares statements, and the last leaves no later work.
-  const usual = all.length > 2 ? all.slice(1, -1) : all.slice(-1);
-  const count = usual.map(({ own }) => own.length).sort((one, other) => one - other)[
-    usual.length >> 1
-  ];
-  const typical = usual.find(({ own }) => own.length === count)!;
-  const tail = handledFrom(Math.max(0, site.steps.length - SAMPLE.messages)).flatMap((each) => {
-    const end = endOf(each.step, steps);
-    if (end?.kind !== 'ack' && end?.kind !== 'reply') return [];
-    return { ...each, awaited: each.own.filter(({ atMs }) => atMs <= end.atMs).length };
-  });
-  return { source: site.where, all, usual, typical, tail };
-}
-
-/** The same for the message with the most exchanges, if some need more than a typical one. */
-function longestOf(handler: Handler): Handler[] {
-  const longest = handler.usual.reduce((one, other) =>
-    other.own.length > one.own.length ? other : one,
-  );
-  return longest.own.length > handler.typical.own.length ? [onlyFor(longest, handler)] : [];
-}
-
-/** The same for its first and its last message, if they need other exchanges than a typical one. Polls make the last look so by chance. */
-function edgesOf(handler: Handler, polls: boolean): Handler[] {
-  const { all, usual, typical } = handler;
-  const has = ({ own }: Handled, { bytes }: Exchange): boolean =>
-    own.some((each) => fits(each, { bytes, after: null }));
-  const steady = typical.own.filter((exchange) => usual.every((each) => has(each, exchange)));
-  const isTypical = (each: Handled): boolean =>
-    each.own.length === typical.own.length && steady.every((exchange) => has(each, exchange));
-  return [...new Set([all[0]!, ...(polls ? [] : all.slice(-1))])]
-    .filter((each) => !isTypical(each))
-    .map((each) => onlyFor(each, handler));
-}
-
-function onlyFor(message: Handled, handler: Handler): Handler {
-  const tail = handler.tail.slice(-1).filter(({ step }) => step === message.step);
-  return { ...handler, typical: message, usual: [message], tail };
-}
-
-/** If each message has the same number of exchanges in a fixed order, and nothing comes in between, their places are certain. */
-function handlerGoals(
-  { source, usual, typical: { nth, own }, path, tail }: Handler,
-  polls: boolean,
-  where: Where,
-): Goal[] {
-  const unordered = polls
-    ? null
-    : unorderedShapes(
-        own,
-        usual.map((each) => each.own),
-      );
-  const isRegular =
-    !polls && unordered === null && usual.every((each) => each.own.length === own.length);
-  // Later ones may have nothing to write.
-  const last = polls ? undefined : tail.findLast((each) => each.own.length === own.length);
-  return (unordered ?? shapesOf(own)).map((shape, at) => {
-    const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
-    const exchange = (isRegular ? at : commonest(places)) + 1;
-    return {
-      points: [{ ...where, ...source, nth, exchange }],
-      ...(!isRegular && { shape }),
-      ...(path && { path }),
-      ...(last !== undefined && at < last.awaited && { lastNth: last.nth }),
-      ...(own[at]!.responseBytes === 0 && { isUnanswered: true }),
-    };
-  });
-}
-
-/** A poll shifts a place only now and then, and always upwards. */
-function commonest(places: readonly number[]): number {
-  const count = (place: number): number => places.filter((each) => each === place).length;
-  return places.toSorted((one, other) => count(other) - count(one) || one - other)[0]!;
-}
-
-/** From the arrival of a message until the next one, but not long after its end. */
-function exchangesFor(
-  input: TimedStep,
-  steps: readonly TimedStep[],
-  exchanges: readonly Exchange[],
-): Exchange[] {
-  const later = steps.filter(({ service, atMs }) => service === input.service && atMs > input.atMs);
-  const endMs =
-    later.find((each) => each.handling && deliveryKey(each) === deliveryKey(input))?.atMs ??
-    input.atMs;
-  const next = later.find(({ kind, atMs }) => INPUTS.includes(kind) && atMs > endMs);
-  const untilMs = minOf([next?.atMs ?? Infinity, endMs + AFTERMATH_MS]);
-  return exchanges
-    .filter(
-      ({ service, atMs }) => service === input.service && atMs >= input.atMs && atMs < untilMs,
-    )
-    .slice(0, SAMPLE.exchanges);
 }
 
 function isKnownByRequest({ shape }: Goal): boolean {

@@ -30,6 +30,10 @@ export function indexesOf(exchanges: readonly Exchange[], shape: Omit<Shape, 'nt
   return exchanges.flatMap((each, at) => (fits(each, shape) ? at : []));
 }
 
+export function bySizeAlone(exchange: Exchange): Exchange {
+  return { ...exchange, previous: null };
+}
+
 /** The shape of each exchange. A request before the first of them belongs to other work. */
 export function shapesOf(exchanges: readonly Exchange[]): Shape[] {
   const fromMs = exchanges[0]?.atMs ?? 0;
@@ -52,7 +56,7 @@ export function unorderedShapes(
   exchanges: readonly Exchange[],
   all: readonly (readonly Exchange[])[],
 ): Shape[] | null {
-  const shapes = shapesOf(exchanges.map((each) => ({ ...each, previous: null })));
+  const shapes = shapesOf(exchanges.map(bySizeAlone));
   const places = all.map((own) => shapes.map((shape) => indexesOf(own, shape)[shape.nth - 1]));
   if (places.flat().includes(undefined)) return null;
   const isShuffled = places.some((own) => own.some((place, at) => place! < (own[at - 1] ?? 0)));

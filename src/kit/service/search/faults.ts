@@ -15,7 +15,12 @@ import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
 import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
-import { atResetsAndCloses, atResponses, atSomeRequests, forOutages } from './exchange-points.js';
+import {
+  atResetsAndCloses,
+  atResponses,
+  atDependencyRequests,
+  forOutages,
+} from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -248,11 +253,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'request',
     hits: 'process',
-    points: atSomeRequests,
+    points: atDependencyRequests,
     effect: dependency.killUnderWay,
     proof: dependency.withheld,
     happens:
-      'A request to a dependency is under way for 100 ms, and is lost when the service is killed. That is tried at up to four exchanges of each kind of message, and four others.',
+      'A request to a dependency is under way for 100 ms, and is lost when the service is killed.',
     shows: 'The request was withheld, and the connections of the service closed.',
     finds: 'It acknowledges or replies without waiting for its write.',
   }),

@@ -4,23 +4,28 @@ import type { FaultTarget } from './injection.js';
 
 /** Work that follows an ack or a reply begins within this time. */
 export const AFTERMATH_MS = 100;
-/** The other messages of a long test are not paced. */
-const TURNS_MAX = 100;
+/** The messages in the middle of a long test are not paced. */
+const PACED = { first: 100, last: 25 };
 const FOR_THE_SERVICES = { withinMs: 10_000, everyMs: 10 };
 
 /** @internal */
 export class Pacer {
   readonly #test: Pick<FaultTarget, 'parts' | 'services'>;
+  readonly #total: number;
   #last: Promise<void> = Promise.resolve();
   #turns = 0;
 
-  constructor(test: Pick<FaultTarget, 'parts' | 'services'>) {
+  /** @param total  how many messages the test sends. A pinned test knows only the count of its point. */
+  constructor(test: Pick<FaultTarget, 'parts' | 'services'>, total: number) {
+    this.#total = total;
     this.#test = test;
   }
 
   /** Resolves when the services are done with all earlier messages. */
   nextTurn(): Promise<void> {
-    if (this.#turns++ < TURNS_MAX) this.#last = this.#last.then(() => this.#untilRested());
+    const left = this.#total - this.#turns;
+    if (this.#turns++ < PACED.first || (left > 0 && left <= PACED.last))
+      this.#last = this.#last.then(() => this.#untilRested());
     return this.#last;
   }
 

@@ -187,7 +187,7 @@ export class Search {
       (fault) => FAULTS[fault].withholds !== undefined,
     );
     if (!isWanted || baseline.sentByTest === 0 || baseline.dependencies.length === 0) return first;
-    const setup = { ...this.#setup, isPaced: true };
+    const setup = { ...this.#setup, paced: baseline.sentByTest };
     const paced = await observe(servers, setup, 'one message at a time');
     return paced.baseline === null
       ? paced

@@ -39,8 +39,8 @@ export interface TrialSetup {
   readonly needsLaterWork: boolean;
   readonly progress: Progress;
   readonly signal: AbortSignal | undefined;
-  /** Whether the test's messages come one at a time, though there is no fault. */
-  readonly isPaced?: boolean;
+  /** The test sends this many messages, and they come one at a time, though there is no fault. */
+  readonly paced?: number;
 }
 
 /** @internal */
@@ -83,7 +83,7 @@ export async function runTrial(
   const fromMs = Date.now();
   await using nats = await servers.openFixture();
   const armed = fault && nats.armForSearch(fault.point, setup.arm, fault.expected);
-  if (setup.isPaced === true) nats.pace();
+  if (setup.paced !== undefined) nats.pace(setup.paced);
   const stock = new Stock(nats.parts.client);
   if (fault === null) nats.onSettled = () => stock.update();
   using _reminders = setup.progress.watch(fault?.point ?? null, nats);

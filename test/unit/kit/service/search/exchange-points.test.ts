@@ -7,7 +7,7 @@ import {
   atExchanges,
   atResetsAndCloses,
   atResponses,
-  atSomeRequests,
+  atDependencyRequests,
   exchangesLeftOut,
   forOutages,
 } from '../../../../../src/kit/service/search/exchange-points.js';
@@ -176,19 +176,22 @@ function placesOf(
   return goals.flatMap(({ points }) => points.map(({ nth, exchange }) => `${nth!}.${exchange!}`));
 }
 
+it('each request of a long handler meets a kill', () => {
+  const places = placesOf(atDependencyRequests, [6, 6, 6, 6, 6, 6, 6, 6]);
+  expect(places).toEqual(expect.arrayContaining(['2.1', '2.2', '2.3', '2.4', '2.5', '2.6']));
+});
+
 describe('the last message that writes', () => {
-  const finders = [atResetsAndCloses('request'), atSomeRequests, atResponses, forOutages];
+  const finders = [atResetsAndCloses('request'), atDependencyRequests, atResponses, forOutages];
 
   it.each([
     ['before a goodbye', [1, 1, 1, 1, 1, 1, 1, 1], [5], '8.1'],
+    ['before polls', [1, 1, 1, 1, 1, 1, 1, 1], [900, 900], '8.1'],
+    ['before a late write', [1, 1, 1, 1, 1, 1, 1, 1], [50], '8.1'],
+    ['with one more exchange, before a late write', [1, 1, 1, 1, 1, 1, 1, 2], [50], '8.2'],
     ['before others that only read', [2, 2, 2, 2, 2, 2, 1, 1], [], '6.2'],
   ])('meets each fault %s', (_, counts, late, place) => {
     for (const find of finders) expect(placesOf(find, counts, late)).toContain(place);
-  });
-
-  it('meets none among polls, which shift its exchanges', () => {
-    for (const find of finders)
-      expect(placesOf(find, [1, 1, 1, 1, 1, 1, 1, 1], [900, 900])).not.toContain('8.1');
   });
 
   it('meets an outage if it needs fewer exchanges than the others', () => {
@@ -595,4 +598,13 @@ describe('a connection that opens late', () => {
   ])('gets the quiet of the test: %i', (quietMs, added) => {
     expect(outagesOf(from(0, 1), quietMs).flatMap(({ quiet }) => quiet ?? [])).toEqual(added);
   });
+});
+
+it.each([
+  [50, []],
+  [300, ['a fault at the last exchanges of shop with db for some kind of message']],
+])('among polls, a last request of %i bytes leaves out %j', (bytes, texts) => {
+  const own = MESSAGES.map(({ beganMs }, at) => [beganMs + 1, at < 7 ? 50 : bytes, 1] as const);
+  const baseline = baselineOf(onConnection([...own, [2_000, 900, 0], [2_500, 900, 0]]));
+  expect(exchangesLeftOut(baseline).filter((text) => text.includes('last'))).toEqual(texts);
 });
