@@ -1,4 +1,4 @@
-/** Finds the messages that a stream gives back with other headers or another time than it took. */
+/** Finds the messages that a stream gives back with other content or another time than it took. */
 import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
@@ -22,6 +22,8 @@ export class Alterations {
     headers: new Map<Published, Altered>(),
     timestamps: new Map<Published, Altered>(),
   };
+  /** The sequences at which it gave back a payload or a subject that nobody published. */
+  readonly #unpublished = new Set<number>();
   readonly #keepsOriginals: boolean;
   readonly #faults: Pick<Disturbances, 'overMs'>;
   /** With sources, by sequence: the time that it had when it was first read after the faults. */
@@ -44,6 +46,18 @@ export class Alterations {
         amount: sumOf([...all.values()], ({ servers }) => servers.size || 1),
       })),
     );
+  }
+
+  /** A later read may be right, and the message may be gone by the reading. */
+  get unpublished(): Obstacle[] {
+    return proven('changed', 'messages', [...this.#unpublished], (seq, amount) => {
+      const what = `${counted(amount, 'message')} that nobody published`;
+      return `it gave back ${what}, the first is ${grouped(seq)}`;
+    });
+  }
+
+  noteUnpublished({ seq }: Found): void {
+    this.#unpublished.add(seq);
   }
 
   /** Call it whenever a replica or a consumer gives back a message. */

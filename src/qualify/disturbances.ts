@@ -18,7 +18,7 @@ const STOPPED_WITHIN_MS = 15_000;
 const SEEN_WITHIN_MS = 2_000;
 
 /** A fault may act this long before it is seen to, and elections go on for this long after it. */
-const UNSETTLED_MS = { before: 15_000, after: 20_000 };
+export const UNSETTLED_MS = { before: 15_000, after: 20_000 };
 
 export interface Span {
   readonly fromMs: number;

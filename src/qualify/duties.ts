@@ -35,7 +35,7 @@ export interface Duty extends Omit<Obstacle, 'amount'> {
 export interface Due extends Attempt {
   /** Of a message that waits: whether it is known to stay due, also without a further attempt. */
   readonly staysDue?: boolean;
-  /** Of such a message. */
+  /** Of such a message, in this stream; null: unknown. */
   readonly seq?: number | null;
   /** Of a message of the load: when it was acknowledged, if it was. */
   readonly answeredMs?: number;
@@ -220,12 +220,13 @@ function updatesOf({ revisions, updates }: TestedStream): Duty[] {
  * @param heldMs  before then a sequence is not due. Undefined: the consumer has not delivered the message.
  */
 function consumersOf(
-  { consumers }: TestedStream,
+  { consumers, config }: TestedStream,
   due: readonly Published[],
   removedMs: RemovedMs,
   endsMs: readonly number[] = [],
   heldMs: (seq: number | undefined) => number = () => 0,
 ): Duty[] {
+  const keepsSequences = !hasSources(config);
   return consumers.flatMap((consumer): Duty[] => {
     const { name, firstDeliveriesMs, deliveredSeqs, acknowledgements, redeliveries } = consumer;
     const about = { consumer: name, parts: ['pauses'] };
@@ -241,7 +242,7 @@ function consumersOf(
           [...firstDeliveriesMs, ...endsMs],
           (message) => deliveredSeqs.has(message),
           (message) => Math.max(message.sentMs, heldMs(deliveredSeqs.get(message))),
-        ),
+        ).map((each) => (keepsSequences ? each : { ...each, seq: null })),
       },
       ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
         ...about,
@@ -283,11 +284,10 @@ function owedAgain(
   attempts: readonly (Attempt & { readonly seq: number })[],
   removedMs: RemovedMs,
 ): Due[] {
-  const cameMs = new Map(
-    attempts.flatMap((each) => (each.hasFailed ? [] : [[each.seq, each.atMs]])),
-  );
-  return attempts.flatMap(({ seq, atMs, hasFailed }) => {
-    const staysDue = (cameMs.get(seq) ?? 0) > atMs;
+  // Their order decides, because a message can come again within the millisecond of its nak.
+  const cameAt = new Map(attempts.flatMap((each, at) => (each.hasFailed ? [] : [[each.seq, at]])));
+  return attempts.flatMap(({ seq, atMs, hasFailed }, at) => {
+    const staysDue = (cameAt.get(seq) ?? 0) > at;
     const counts = !hasFailed || staysDue || removedMs(seq) > atMs + DELIVERED_WITHIN_MS;
     return counts ? { atMs, hasFailed, staysDue, seq } : [];
   });

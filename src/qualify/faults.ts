@@ -149,7 +149,7 @@ export class FaultSchedule {
         progress.decidedMs ??= this.#now();
       }),
     );
-    this.#mixedLeaders.noteUnmet();
+    if (this.#upgrades.length > 0) this.#mixedLeaders.noteUnmet();
     await until(() => this.#injector.isIdle, signal);
     const leftMs = Math.max(OPEN_ENDED_MIN_MS, plan.durationMs - this.#now());
     if (this.#injector.isDisturbed) await passes(leftMs, signal);

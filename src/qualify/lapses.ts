@@ -42,7 +42,8 @@ export function lapsesOf(part: Part, { fromMs, untilMs }: Span, stream: TestedSt
   if (part.symptom !== 'undelivered') return [];
   const removedMs = removalsIn(stream);
   return failed.filter(
-    ({ staysDue, seq, atMs }) => staysDue === false && removedMs(seq!) > atMs + DELIVERED_WITHIN_MS,
+    ({ staysDue, seq, atMs }) =>
+      staysDue === false && removedMs(seq ?? 0) > atMs + DELIVERED_WITHIN_MS,
   );
 }
 
@@ -64,10 +65,11 @@ function failuresIn({ attempts, competes = false }: Part, fromMs: number, untilM
   );
 }
 
-/** Before a reading, only the removals by its own clients are known for each message. */
+/** Before a reading, only the removals by its own clients are known. Otherwise a message counts while it is reported. */
 export function removalsIn(stream: TestedStream): RemovedMs {
   if (!stream.mayLackMessages) return () => Infinity;
-  if (stream.origin !== null || stream.mayHaveReachedLimits) return () => 0;
+  if (stream.origin !== null || stream.mayHaveReachedLimits)
+    return (seq) => stream.watch.stays.untilMs(seq);
   const messages = new Map(stream.ledger.messages.map((each) => [each.seq, each]));
   return (seq) => (messages.has(seq) ? stream.releasedMs(seq, messages.get(seq)!) : 0);
 }
@@ -123,7 +125,7 @@ export function partsIn(duties: readonly Duty[], { fromMs, untilMs }: Span): Par
 }
 
 /** One kind of request must not stand for another. */
-function byKind(duty: Duty): Part[] {
+export function byKind(duty: Duty): Part[] {
   const kinds = new Map<string, Due[]>();
   for (const attempt of duty.attempts)
     if (attempt.kind !== undefined) getOrInsert(kinds, attempt.kind, () => []).push(attempt);

@@ -94,9 +94,10 @@ export class MixedLeaders {
     return wasAsked;
   }
 
+  /** Call it after the last upgrade. A single one has no wait, and so no look. */
   noteUnmet(): void {
-    for (const { stream, isAlone } of this.#open ?? [])
-      if (!isAlone) stream.untested.push(MIXED_LEADER);
+    const unmet = this.#open?.filter(({ isAlone }) => !isAlone) ?? this.#groups();
+    for (const { stream } of unmet) stream.untested.push(MIXED_LEADER);
   }
 
   #groups(): Group[] {

@@ -4,6 +4,7 @@ import { poll } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
 import type { Disturbances, Outage, Span } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Duties, type Duty } from './duties.js';
+import { inTurns } from './in-turns.js';
 import {
   AFTERMATH_MS,
   hasPaused,
@@ -194,6 +195,6 @@ export async function untilWorkingInOutage(
   const withinMs = AWAY_MIN_MS + Math.max(limits.copies, limits.others) + STALL_SHOWS_WITHIN_MS;
   await poll(
     { withinMs, everyMs: LOOK_EVERY_MS },
-    () => signal.aborted || streams.filter(isAwaited).length === 0,
+    async () => signal.aborted || !(await inTurns(streams, isAwaited)).includes(true),
   );
 }

@@ -14,7 +14,7 @@ import {
   type Duty,
   type RemovedMs,
 } from './duties.js';
-import { partsIn, requestStallOf } from './lapses.js';
+import { byKind, partsIn, requestStallOf } from './lapses.js';
 import { dutiesIn } from './outages.js';
 import type { Sighting } from './sightings.js';
 import type { TestedStream } from './stream.js';
@@ -47,7 +47,9 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const stuck = stalled(duties.copying);
   // A report comes after the delivery, so it is dated back.
   const consumers = duties.consumers(stuck.length === 0 ? null : rules.limitMs / 2);
-  const others = stalled([...duties.workloads, ...consumers, ...duties.updates]);
+  // One kind of request can stall alone, and the workload gets one reason.
+  const steps = duties.workloads.flatMap((duty) => stalled([duty, ...byKind(duty)]).slice(0, 1));
+  const others = [...steps, ...stalled([...consumers, ...duties.updates])];
   const inOutages = rules.outages.flatMap((outage) => stallsIn(outage, stream, duties, rules));
   return [...load, ...stuck, ...others, ...inOutages, ...lateFollowers(stream, rules)];
 }

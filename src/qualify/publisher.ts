@@ -123,26 +123,31 @@ export class Publisher {
    * Publishes at the load's rate until the signal, and then waits for the responses. A late
    * tick is not made up for, so that a busy machine does not turn the load into bursts.
    *
-   * @param onStarted  called when the first message has its outcome
+   * @param onStarted  called when a message of each size has its outcome. Only an accepted size has to be taken again.
    */
   async run(entrances: Entrances, signal: AbortSignal, onStarted: () => void): Promise<void> {
     const { rate, sizes } = this.#load;
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
     const pending = new Map<Route['server'], Set<Promise<void>>>();
     const pendingOn = ({ server }: Route) => getOrInsert(pending, server, () => new Set());
+    const untried = [...new Set(sizes)];
+    const firsts: Promise<void>[] = [];
     while (await passes((1_000 * perTick) / rate, signal)) {
       const { ofLoad } = entrances;
-      for (let left = perTick; left > 0; left--) {
+      for (let left = Math.max(perTick, untried.length); left > 0; left--) {
         const ways = ofLoad.filter((each) => pendingOn(each).size < PENDING_MAX);
         if (ways.length === 0) break;
-        const [subject, size] = [this.nextSubject(), this.#prng.pick('size', sizes)];
+        const first = untried.shift();
+        const [subject, size] = [this.nextSubject(), first ?? this.#prng.pick('size', sizes)];
         const way = ways.length === 1 ? ways[0]! : this.#prng.pick('entrance', ways);
         const sent: Promise<void> = this.publish(subject, size, way).then(({ seq, sentMs }) => {
           if (seq !== null) this.loadStoredMs = Math.max(this.loadStoredMs ?? 0, sentMs);
           pendingOn(way).delete(sent);
-          onStarted();
         });
         pendingOn(way).add(sent);
+        if (first === undefined) continue;
+        firsts.push(sent);
+        if (untried.length === 0) void Promise.all(firsts).then(onStarted);
       }
     }
     await Promise.all([...pending.values()].flatMap((own) => [...own]));

@@ -18,6 +18,7 @@ export function mayHaveOverflowed(
   sent: readonly Published[],
   subjectOf: (message: Published) => string | null,
 ): boolean {
+  if (!periods.some(({ facts }) => facts.maxPerSubject > 0 || discardsOld(facts))) return false;
   const counts = countsBy(sent, subjectOf);
   const bytes = sumOf(sent, (each) => bytesOf(each, subjectOf(each)) + RECORD_BYTES_MAX);
   const exceeds = (used: number, limit: number): boolean => limit > 0 && used > limit;

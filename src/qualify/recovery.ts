@@ -38,6 +38,8 @@ const PARTLY_TAKEN_MAX = 3;
 const STEPS_IN_A_ROW = 50;
 /** After a failed step, a series is this many times as long, so that no retry passes by luck. */
 const AFTER_FAILED_STEP = 4;
+/** Messages in a row for a waiting pull. A consumer that misses one in 5 gets them once in 800 attempts. */
+const WAKE_UPS = 30;
 
 export class Recovery {
   readonly #stream: TestedStream;
@@ -56,6 +58,11 @@ export class Recovery {
     this.replicas = new Replicas(stream, options);
   }
 
+  /** How many of its waits have ended well after a failed attempt. */
+  get retried(): number {
+    return this.#watch.retried;
+  }
+
   /** Waits until its consumers have finished their work, before an update could repair them. */
   async inspectConsumers(held: Seen['held']): Promise<Obstacle[]> {
     const obstacles = this.#stream.consumers.map((consumer) =>
@@ -69,12 +76,17 @@ export class Recovery {
 
   /** Waits until each of these consumers has served a pull that waits. */
   async wake(consumers: readonly TestedConsumer[]): Promise<Obstacle[]> {
-    const obstacles = consumers.map((consumer) =>
-      this.#watch.until(
-        () => consumer.wake(this.#options.signal),
+    const obstacles = consumers.map((consumer) => {
+      let attempts = 0;
+      return this.#watch.until(
+        () =>
+          consumer.wake(
+            this.#options.signal,
+            WAKE_UPS * (attempts++ === 0 ? 1 : AFTER_FAILED_STEP),
+          ),
         () => 0,
-      ),
-    );
+      );
+    });
     return (await Promise.all(obstacles)).filter((each) => each !== null);
   }
 

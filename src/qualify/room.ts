@@ -6,7 +6,7 @@ import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { discardsOld } from '../verify/retention.js';
-import { factsOfConfig, FULL_REFUSAL, limitOf, mayRefuse, refusingLimits } from './config.js';
+import { factsOfConfig, FULL, FULL_REFUSAL, limitOf, mayRefuse, refusingLimits } from './config.js';
 import type { Usage } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
 import {
@@ -173,7 +173,10 @@ export class Room {
   get fullFromMs(): number {
     const { ledger, origin, subjectOf, hasMarkers } = this.#stream;
     const ofEach = RECORD_BYTES.file + (hasMarkers ? MARKER_BYTES : 0);
-    const periods = this.#stream.periods(Infinity);
+    const periods = this.#stream
+      .periods(Infinity)
+      .filter(({ facts }) => refusingLimits(facts.config).has(FULL));
+    if (periods.length === 0) return Infinity;
     let fromMs = Infinity;
     let [messages, bytes] = [0, 0];
     for (const each of ledger.messages) {

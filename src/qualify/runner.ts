@@ -1,5 +1,4 @@
 /** Starts the servers, publishes through the faults, and then gives each stream its own verdict. */
-import { setImmediate } from 'node:timers/promises';
 import { getOrInsert, minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { textOf, type Json } from '../base/json.js';
@@ -16,12 +15,14 @@ import { isQueue, originsOf, refusingLimits } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
 import { Backlog, keepsBacklog } from './backlog.js';
 import { Blocks } from './blocks.js';
+import { untestedInCalms } from './calms.js';
 import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { causesIn } from './findings.js';
 import { Entrances } from './entrances.js';
 import { fillBlocks } from './fill.js';
+import { inTurns } from './in-turns.js';
 import { Inventory } from './inventory.js';
 import { judgeStreams } from './judge.js';
 import { untestedInOutages } from './outages.js';
@@ -330,11 +331,10 @@ export class Runner {
     await unlessAborted(Promise.all(publishing), signal);
     Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
     for (const { untested } of streams.filter(lacksWrites)) untested.push(SKIPPABLE.writes);
-    for (const stream of streams) {
+    await inTurns(streams, (stream) => {
       pushAll(stream.untested, untestedInOutages(stream, this.#disturbances));
-      // The routes between the servers wait for this thread.
-      await setImmediate();
-    }
+      pushAll(stream.untested, untestedInCalms(stream, this.#disturbances));
+    });
   }
 
   readonly #noteWait = (stream: string, seen: string | null): void => {

@@ -21,6 +21,8 @@ export interface RecoveryOptions {
 }
 
 export class StallWatch {
+  /** How many waits have ended well after a failed attempt. */
+  retried = 0;
   readonly #stream: TestedStream;
   readonly #options: RecoveryOptions;
 
@@ -87,13 +89,14 @@ export class StallWatch {
     const now = (): number => performance.now() - monitor.lateMs;
     let best = { progress: -Infinity, atMs: now() };
     let longestMs = 0;
-    for (;;) {
+    for (let failures = 0; ; failures++) {
       const startedMs = now();
       longestMs = Math.max(longestMs, startedMs - best.atMs);
       const obstacle = await attempt();
       onWait?.(stream.name, obstacle?.isFinal === true ? null : (obstacle?.text ?? null));
       if (obstacle?.isFinal === true) return obstacle;
       if (obstacle === null) {
+        if (failures > 0) this.retried++;
         if (timerMs === undefined) stream.stallMs = Math.max(stream.stallMs, longestMs);
         return null;
       }

@@ -40,6 +40,7 @@ import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import {
   BACKLOG,
+  CALM_WORK,
   DEPARTED,
   DRAINING,
   EMPTIED,
@@ -47,6 +48,7 @@ import {
   INFO,
   LIFTED,
   SKIPPABLE,
+  UNFINISHED_SCALING,
 } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
@@ -192,6 +194,8 @@ export class StreamJudge {
     if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
     if (nth >= SERIES_READING) await this.#beginBacklog();
     this.#isOpen = this.#passed(await this.#recovery.mark());
+    // It has passed a reading, so it had recovered before.
+    if (nth > 1 && this.#recovery.retried > 0) this.stream.untested.push(CALM_WORK);
   }
 
   /** Its consumers have passed a reading, so no other work wakes them. */
@@ -326,7 +330,7 @@ export class StreamJudge {
     );
     const works = this.#isOpen && this.#recovery.replicas.servers !== null;
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
-    if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push('finished scaling');
+    if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push(UNFINISHED_SCALING);
     if (this.stream.watch.hasFormerReplica) this.stream.untested.push(DEPARTED);
     if (seen !== null && !this.#owesSeries && !keepsAny(seen, this.stream))
       this.stream.untested.push(EMPTIED);
@@ -359,11 +363,12 @@ export class StreamJudge {
 
   /** What its reads so far prove. */
   #contradictions(known: readonly (Obstacle | Reason)[]): Obstacle[] {
-    const { origins, places, refetchRule } = this.stream;
+    const { origins, places, refetchRule, alterations } = this.stream;
     const symptoms = known.filter((each) => each.symptom !== null);
     return [
       ...places.conflicts(refetchRule()).filter((each) => !isExplained(each, symptoms)),
       ...copiedRefusals(origins, (message) => places.seqOf(message)),
+      ...(symptoms.some(({ symptom }) => symptom === 'changed') ? [] : alterations.unpublished),
     ];
   }
 

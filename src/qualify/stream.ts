@@ -35,6 +35,7 @@ import {
   MARKER_HEADER,
   sizeAsRead,
   SOURCE_HEADER,
+  type Found,
   type Identify,
   type Published,
 } from './ledger.js';
@@ -376,32 +377,38 @@ export class TestedStream {
   }
 
   readonly identify: Identify = (found) => {
-    const { seq, timestamp, subject, payload, headers } = found;
+    const { seq, subject, payload, headers } = found;
+    const isMarker = payload.length === 0 && headers.some(([name]) => name === MARKER_HEADER);
+    if (isMarker && this.hasMarkers) return this.#noteMarker(found) ? undefined : null;
     const [message] = this.#inputs.flatMap(({ ledger }) => ledger.identify(payload) ?? []);
-    if (message === undefined) {
-      const isMarker = headers.some(([name]) => name === MARKER_HEADER) && payload.length === 0;
-      const isTaken = !hasSources(this.config) && this.ledger.acknowledged.has(seq);
-      if (!isMarker || !this.hasMarkers || isTaken || !this.#hasSubject(subject)) return null;
-      const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
-      const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
-      const mirrored = this.#mirroredMarker(seq);
-      const isMoved = mirrored !== undefined && mirrored.subject !== subject;
-      // A crash may give its sequence to another.
-      if (isMoved && (mirrored.storedMs === storedMs || !this.origin!.#mayForget(0, Infinity)))
-        return null;
-      const readMs = known?.storedMs === storedMs ? known.readMs! : Date.now();
-      const bytes = bytesAsRead(found);
-      this.markers.set(seq, { subject, storedMs, isFromSource, bytes, readMs });
-      this.places.note(seq, subject, Date.now());
-      return undefined;
+    if (message === undefined || this.subjectOf(message) !== subject) {
+      this.alterations.noteUnpublished(found);
+      return null;
     }
-    if (this.subjectOf(message) !== subject) return null;
     this.alterations.note(message, found);
     this.places.note(seq, message, Date.now());
     this.sizes.set(message, Math.min(this.sizes.get(message) ?? Infinity, sizeAsRead(found)));
     message.wasRead = true;
     return message;
   };
+
+  /** False: no marker can have this sequence and subject. */
+  #noteMarker(found: Found): boolean {
+    const { seq, timestamp, subject, headers } = found;
+    const isTaken = !hasSources(this.config) && this.ledger.acknowledged.has(seq);
+    if (isTaken || !this.#hasSubject(subject)) return false;
+    const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
+    const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
+    const mirrored = this.#mirroredMarker(seq);
+    const isMoved = mirrored !== undefined && mirrored.subject !== subject;
+    // A crash may give its sequence to another.
+    if (isMoved && (mirrored.storedMs === storedMs || !this.origin!.#mayForget(0, Infinity)))
+      return false;
+    const readMs = known?.storedMs === storedMs ? known.readMs! : Date.now();
+    this.markers.set(seq, { subject, storedMs, isFromSource, bytes: bytesAsRead(found), readMs });
+    this.places.note(seq, subject, Date.now());
+    return true;
+  }
 
   /** Errors: usage, with the server's reason, and for a consumer its path `within` the stream; timeout; interrupted. */
   async create(signal: AbortSignal): Promise<void> {

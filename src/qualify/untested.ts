@@ -57,6 +57,7 @@ export const FOLLOWERS_BACKLOG = "the followers' backlog";
 export const DRAINING = 'faults without a backlog';
 export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
+export const CALM_WORK = 'some work without a fault';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
 export const MIXED_LEADER = 'a leader of the new version between two upgrades';
@@ -68,6 +69,14 @@ export const OUTAGES = {
 const FOLLOWERS_CONTENT = 'the content of the followers';
 /** A run with one replica names none of these, and does not test them either. */
 const OF_REPLICAS = [DEPOSING, OUTAGES.none, OUTAGES.leader, FOLLOWERS_CONTENT, MIXED_LEADER];
+export const UNFINISHED_SCALING = 'finished scaling';
+/** The same for a run without the fault. */
+const NEED_A_FAULT = new Map([
+  [MIXED_KINDS, 'upgrade'],
+  [MIXED_LEADER, 'upgrade'],
+  [DEPARTED, 'scaling'],
+  [UNFINISHED_SCALING, 'scaling'],
+]);
 const LEFT_OUT = 'left out of the scenario';
 /** These topics go without saying if all the others are open too. */
 const IMPLIED_BY = new Map([
@@ -83,6 +92,7 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
+  [CALM_WORK, ' (it failed or paused for a time, without making a stall)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
   [MIXED_LEADER, ' (in the stream or a consumer, none led old servers to the end of a wait)'],
@@ -119,6 +129,7 @@ const CHECKS: readonly string[] = [
   SKIPPED,
   REPEATED,
   MIXED_KINDS,
+  MIXED_LEADER,
   BACKLOG,
   FOLLOWERS_BACKLOG,
   INFO,
@@ -247,14 +258,15 @@ export function untestedByAll(runs: Iterable<Untested>): Untested {
 }
 
 function leavesOpen(topics: readonly string[], topic: string): boolean {
+  const fault = NEED_A_FAULT.get(topic);
+  if (fault !== undefined && topics.includes(fault)) return true;
   return topics.includes(topic) || (topics.includes(SINGLE_REPLICA) && OF_REPLICAS.includes(topic));
 }
 
 /** A run that does not name a feature has a stream without it, and none makes up for the failures of another. */
 function holdsForAll(topic: string): boolean {
   return (
-    topic === MIXED_WORK ||
-    topic === OUTAGES.failing ||
+    [CALM_WORK, MIXED_WORK, OUTAGES.failing].includes(topic) ||
     topic.startsWith(CONSUMER_KEY) ||
     topic in NEVER_TESTED
   );

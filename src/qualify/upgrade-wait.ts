@@ -1,6 +1,7 @@
 /** A rolling upgrade is over too soon to show a stall of two versions together, so each step waits for work. */
 import { passes } from '../io/waits.js';
 import type { Disturbances, Span } from './disturbances.js';
+import { inTurns } from './in-turns.js';
 import { isAwaited, isWorking, noteUnmet, TOGETHER_MS } from './mixed-versions.js';
 import { stallLimitOf, type StallLimits } from './stall-limits.js';
 import type { TestedStream } from './stream.js';
@@ -38,8 +39,10 @@ export async function untilWorking(
   const isOpen = (stream: TestedStream): boolean =>
     isAwaited(stream, soFar(), limitOf(stream), dueMs);
   await passes(Math.max(0, fromMs + TOGETHER_MS - dueMs), signal);
-  while (streams.some(isOpen) && (await passes(LOOK_EVERY_MS, signal)));
+  while ((await inTurns(streams, isOpen)).includes(true) && (await passes(LOOK_EVERY_MS, signal)));
   const isCalm = !disturbances.isStruck(fromMs + TOGETHER_MS, Date.now());
-  for (const stream of streams) noteUnmet(stream, soFar(), isCalm ? limitOf(stream) : Infinity);
+  await inTurns(streams, (stream) =>
+    noteUnmet(stream, soFar(), isCalm ? limitOf(stream) : Infinity),
+  );
   return streams.filter((stream) => isWorking(stream, soFar()));
 }

@@ -16,6 +16,7 @@ import { replicasOf } from './config.js';
 import { foundInDelivery, foundInStore } from './ledger.js';
 import type { Identify, Ledger, Published } from './ledger.js';
 import type { Report, Sighting, Watched } from './sightings.js';
+import { Stays } from './stays.js';
 import { TailOrder } from './tail-order.js';
 
 /** A wider range of sequences is not asked for in detail. */
@@ -36,6 +37,7 @@ export class StreamWatch implements Watched {
   readonly held = new Set<number>();
   readonly holes = new Map<string, Map<number, number>>();
   readonly strays = new Map<number, Published | null>();
+  readonly stays = new Stays();
   readonly order = new TailOrder();
   /** When its leader was seen to change. */
   readonly electionsMs: number[] = [];
@@ -122,7 +124,8 @@ export class StreamWatch implements Watched {
     const copy = monitor.copiesOf(name).get(leader ?? '');
     if (this.#isAsking || copy === undefined) return;
     this.#isAsking = true;
-    const { first, last, deleted } = copy;
+    const { first, last, messages, deleted } = copy;
+    if (messages === last - first + 1) this.stays.add({ first, last, atMs: Date.now() });
     const looks = [
       removes &&
         deleted > 0 &&
@@ -153,6 +156,8 @@ export class StreamWatch implements Watched {
     const range = Array.from({ length: messages && last - first + 1 }, (_, at) => first + at);
     const isConsistent = range.filter((seq) => !deleted.has(seq)).length === messages;
     if (server === null || !isConsistent) return;
+    const gone = range.filter((seq) => deleted.has(seq));
+    this.stays.add({ first, last, atMs }, gone);
     const holes = getOrInsert(this.holes, server, () => new Map());
     for (const seq of range) {
       if (deleted.has(seq)) {

@@ -180,13 +180,17 @@ export class TestedConsumer implements Client, Changeable {
     return consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal);
   }
 
-  /** A pull that already waits has to get new messages, and a redelivery unless that can be gone by then. */
-  async wake(signal: AbortSignal): Promise<Obstacle | null> {
+  /**
+   * A pull that already waits has to get new messages, and a redelivery unless that can be gone by then.
+   *
+   * @param inARow  how many plain messages come at the end
+   */
+  async wake(signal: AbortSignal, inARow: number): Promise<Obstacle | null> {
     if (this.#longPull === null) return null;
     // A redelivery would wake it, too.
     const due = this.#dueMistakes.splice(0);
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
-    const missed = await this.#longPull.firstMissed(this.#probes(), signal);
+    const missed = await this.#longPull.firstMissed(this.#probes(inARow), signal);
     this.#dueMistakes = due;
     if (missed === null) return null;
     const text = `${this.#title} gives a waiting pull no ${missed.what}`;
@@ -199,7 +203,7 @@ export class TestedConsumer implements Client, Changeable {
     };
   }
 
-  #probes(): Probe[] {
+  #probes(inARow: number): Probe[] {
     const ignoreNext = (): (() => boolean) => {
       const all = this.redeliveries['the ack wait'];
       const { length: from } = all;
@@ -207,7 +211,7 @@ export class TestedConsumer implements Client, Changeable {
       return () => all.slice(from).some(({ hasFailed }) => !hasFailed);
     };
     const mayNotReturn = this.#context.mayLackMessages() || this.#limitsDeliveries;
-    return probesOf(this.#context, {
+    return probesOf(this.#context, inARow, {
       selects: (message) => this.selects(message),
       hasGot: (message) => this.#deliveries.deliveredMs(message) > 0,
       ignoreNext: mayNotReturn ? null : ignoreNext,

@@ -18,6 +18,7 @@ interface Worker {
 
 export function probesOf(
   { publisher, ledger }: Pick<Context, 'publisher' | 'ledger'>,
+  inARow: number,
   { selects, hasGot, ignoreNext }: Worker,
 ): Probe[] {
   const examples = new Map(ledger.messages.map((each) => [each.subject, each]));
@@ -49,6 +50,6 @@ export function probesOf(
     ...(ignoreNext === null ? [] : [redeliveryAfter(ignoreNext)]),
     { ...plainOn(first), ageMs: OLD_PULL_MS },
     // A server may look at its old pulls only after a delivery.
-    plainOn(first),
+    ...Array.from({ length: inARow }, (_, at) => plainOn(own[at % own.length]!)),
   ];
 }

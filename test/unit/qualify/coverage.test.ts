@@ -290,3 +290,15 @@ describe('not tested', () => {
     expect(['kill', 'freeze', 'stop'].filter((each) => topics.includes(each))).toEqual(['stop']);
   });
 });
+
+it.each([
+  ['a leader of the new version between two upgrades', 'upgrade'],
+  ['some kinds of request between two upgrades', 'upgrade'],
+  ['finished scaling', 'scaling'],
+  ['the content of former replicas', 'scaling'],
+])('"%s" stays open after a run without %s, and not after one with it', (topic, fault) => {
+  const after = (...runs: string[][]): unknown =>
+    untestedByAll(runs.map((topics) => new Map([['A', topics]]))).get('A');
+  expect([after([topic], [fault]), after([fault], [topic])]).toEqual([[topic], [topic]]);
+  expect(after([topic], [])).toEqual([]);
+});

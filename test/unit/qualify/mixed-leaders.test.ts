@@ -70,10 +70,10 @@ describe('a pass', () => {
     expect([...new Set(stream.untested)]).toEqual(isNamed ? [MIXED_LEADER] : []);
   });
 
-  it('does not name it after a single upgrade', () => {
+  it('names it after a single upgrade', () => {
     const { stream, leaders } = clusterOf('312', '312');
     leaders.noteUnmet();
-    expect(stream.untested).toEqual([]);
+    expect(stream.untested).toContain(MIXED_LEADER);
   });
 });
 

@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
+import { untestedInCalms } from '../../../src/qualify/calms.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
@@ -12,8 +13,9 @@ import {
   untilWorkingInOutage,
 } from '../../../src/qualify/outages.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
+import { Stays } from '../../../src/qualify/stays.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
-import { OUTAGES, untestedByAll, untestedTexts } from '../../../src/qualify/untested.js';
+import { CALM_WORK, OUTAGES, untestedByAll, untestedTexts } from '../../../src/qualify/untested.js';
 
 const SECOND = 1_000;
 const LIMIT_MS = 40 * SECOND;
@@ -70,7 +72,7 @@ function streamOf(
     ],
     revisions: { configs, confirmed: configs.at(-1), lags: new Map() },
     subjectOf: ({ subject }: Published) => subject,
-    watch: { sightings: new Map(holders.map((server) => [server, []])) },
+    watch: { sightings: new Map(holders.map((server) => [server, []])), stays: new Stays() },
     markers: new Map(),
     updates: new Map(),
     steps: new Map((['deletes', 'lifecycle'] as const).map((name) => [name, attemptsAt(name)])),
@@ -351,4 +353,38 @@ it('a run without an outage does not make up for one that took only a follower',
   const runs = [NONE, [OUTAGES.leader]].map((topics) => new Map([['S', topics]]));
   expect(untestedTexts(runs[0]!).join()).not.toContain(OUTAGES.leader);
   expect(untestedTexts(untestedByAll(runs))[0]).toContain(OUTAGES.leader);
+});
+
+it.each([
+  ['are still reported', 1, [], [OUTAGES.failing, ...NONE]],
+  ['are pushed out', 5, [], []],
+  ['are replaced', 1, [2, 3, 4], []],
+])('nothing is redelivered in an outage, and the messages %s', (_, first, deleted, topics) => {
+  const stream = Object.assign(streamOf(), { mayLackMessages: true, mayHaveReachedLimits: true });
+  const ignored = [2, 3, 4].map((seq) => ({ seq, atMs: 20 * SECOND, hasFailed: true }));
+  stream.consumers[0]!.redeliveries['the ack wait'] = ignored;
+  stream.watch.stays.add({ first: 1, last: 4, atMs: 21 * SECOND });
+  stream.watch.stays.add({ first, last: 9, atMs: 39 * SECOND }, deleted);
+  expect(untestedInOutages(stream, disturbedBy([['n2', 10, 40]]))).toEqual(topics);
+});
+
+it.each<[Work, Seconds, string[]]>([
+  ['load', [50, 85], []],
+  ['load', [10, 11], [CALM_WORK]],
+  ['most of the load', [70, 200], [CALM_WORK]],
+  ['deletes', [120, 121], [CALM_WORK]],
+  ['confirmations', [120, 121], [CALM_WORK]],
+  ['deliveries', [120, 125], []],
+  ['deliveries', [120, 135], [CALM_WORK]],
+])('%s fails in %j, and the only outage is from 60 to 70 s', (work, span, topics) => {
+  const times = { beganMs: 0, overMs: SECONDS * SECOND };
+  const disturbances = Object.assign(disturbedBy([['n2', 60, 70]]), times);
+  expect(untestedInCalms(streamOf({ [work]: span }), disturbances)).toEqual(topics);
+});
+
+it('a message that comes again within the millisecond of its nak has not failed', () => {
+  const stream = streamOf();
+  const attempts = [true, false].map((hasFailed) => ({ seq: 2, atMs: 30 * SECOND, hasFailed }));
+  stream.consumers[0]!.redeliveries['a nak'] = attempts;
+  expect(untestedInOutages(stream, disturbedBy([['n2', 10, 40]]))).toEqual([]);
 });

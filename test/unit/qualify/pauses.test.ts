@@ -6,6 +6,7 @@ import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import { isAwaited, isWorking, noteUnmet } from '../../../src/qualify/mixed-versions.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
+import { Stays } from '../../../src/qualify/stays.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import { MIXED_KINDS, MIXED_WORK } from '../../../src/qualify/untested.js';
@@ -134,6 +135,7 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
     revisions: { configs: [{ name: 'S', ...limits }], lags: new Map([['n1', attempts('update')]]) },
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
     watch: {
+      stays: new Stays(),
       sightings: new Map([
         [
           'n1',
@@ -501,3 +503,16 @@ it.each([
     expect(found.filter((each) => each === 'behind')).toEqual(symptoms);
   },
 );
+
+it('one kind of request stalls between two faults, while the others succeed', () => {
+  const [stream, rules] = runOf('workload', {});
+  const steps = stream.steps
+    .get('deletes')!
+    .map((each, at) =>
+      at % 3 === 0 ? { ...each, kind: 'purge' } : { ...each, kind: 'erase', hasFailed: false },
+    );
+  stream.steps.set('deletes', steps);
+  expect(pausesOf(stream, rules).map(({ text }) => text)).toEqual([
+    'for 45 s without a fault deletes failed to purge',
+  ]);
+});

@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { countsBy } from '../../../src/base/collections.js';
 import { createPrng } from '../../../src/base/prng.js';
+import type { Entrances } from '../../../src/qualify/entrances.js';
 import { Publisher } from '../../../src/qualify/publisher.js';
 
 function subjectsOf(wildcards: readonly string[]): string[] {
@@ -16,4 +17,19 @@ it('the load has a busy subject, some with one message, and some that fall idle 
 
 it('without a wildcard it keeps to its subjects', () => {
   expect(new Set(subjectsOf([]))).toEqual(new Set(['s.a']));
+});
+
+it('each size has its outcome before the faults begin', async () => {
+  const load = { subjects: ['s.a'], wildcards: [], rate: 50, sizes: [16, 16, 100, 4_096] };
+  const publisher = new Publisher(null as never, null as never, load, createPrng(1));
+  const publish = vi
+    .spyOn(publisher, 'publish')
+    .mockImplementation((subject, size) =>
+      Promise.resolve({ id: 0, subject, size, sentMs: 0, seq: 1 }),
+    );
+  const started = new AbortController();
+  await publisher.run({ ofLoad: [{}] } as unknown as Entrances, started.signal, () =>
+    started.abort(),
+  );
+  expect(publish.mock.calls.map(([, size]) => size)).toEqual([16, 100, 4_096]);
 });

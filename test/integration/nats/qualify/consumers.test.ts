@@ -3,7 +3,9 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { consumeUntil, type Delivery } from '../../../../src/nats/jetstream/consume.js';
 import { Entrances } from '../../../../src/qualify/entrances.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
+import { CALM_WORK } from '../../../../src/qualify/untested.js';
 import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
+import { LongPull } from '../../../../src/qualify/workloads/long-pull.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, type Harm } from './harmed.js';
 
@@ -92,6 +94,20 @@ onServers('consumers of a scenario', () => {
       { symptom: 'undelivered', parts: expect.arrayContaining([part]) },
     ]);
     expect(reasons.join()).toContain(text);
+  });
+
+  it.each([
+    ['one message in 60', 60, 'stalled'],
+    ['a single message', Infinity, 'held'],
+  ])('waiting pulls that miss %s do not pass in silence', async (_, oneIn, verdict) => {
+    let attempts = 0;
+    using _missed = vi.spyOn(LongPull.prototype, 'firstMissed').mockImplementation((probes) => {
+      return Promise.resolve(probes[attempts++ === 0 ? 0 : oneIn] ?? null);
+    });
+    const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
+    const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '5s' } });
+    expect(summary.verdict).toBe(verdict);
+    if (verdict === 'held') expect(summary.notTestedByStream['S']).toContain(CALM_WORK);
   });
 
   it('a server that takes messages and finds none is found', async () => {

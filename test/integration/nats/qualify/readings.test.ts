@@ -75,6 +75,20 @@ onServers('the readings of a stream', () => {
     });
   });
 
+  it('keep a wrong payload that any read has given once', async () => {
+    vi.spyOn(TestedStream.prototype, 'needsTail').mockImplementation(function (this: TestedStream) {
+      const found = { seq: 1, timestamp: 0n, subject: 'S', payload: Buffer.from('?'), headers: [] };
+      if (this.name !== 'S') this.identify(found);
+      return false;
+    });
+    const streams = [{ name: 'S' }, { name: 'T' }, { name: 'ALL', sources: [{ name: 'S' }] }];
+    const { summary } = await runHarmed({
+      servers: 1,
+      streams: streams.map((config) => ({ config })),
+    });
+    expect(summary.streams.map(({ symptom }) => symptom)).toEqual([null, 'changed', 'changed']);
+  });
+
   it('follow a load on both sides of a partition, and a series through each server', async () => {
     const publish = vi.spyOn(Publisher.prototype, 'publish');
     const { summary } = await runHarmed({
