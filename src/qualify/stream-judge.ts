@@ -48,6 +48,7 @@ import {
   INFO,
   LIFTED,
   SKIPPABLE,
+  UNCONFIRMED,
   UNFINISHED_SCALING,
 } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
@@ -274,7 +275,8 @@ export class StreamJudge {
     const { signal } = this.#options;
     const known = new Set(this.#earlier.map(({ text }) => text));
     let reading = await read();
-    if (reading.failures.length > 0 || findingsOf(reading).some(({ text }) => !known.has(text))) {
+    const found = findingsOf(reading).filter(({ text }) => !known.has(text));
+    if (reading.failures.length + found.length > 0) {
       const wrong = [
         ...[...reading.checked.differences, ...reading.flaws].filter(isWrongMessage),
         ...(expiresSoon(this.stream) ? reading.excess.filter(isExcess) : []),
@@ -282,6 +284,8 @@ export class StreamJudge {
       await passes(CONFIRM_AFTER_MS, signal);
       reading = await read();
       const lasting = new Set(findingsOf(reading).map(({ symptom }) => symptom));
+      if (found.some(({ symptom }) => !lasting.has(symptom)))
+        this.stream.untested.push(UNCONFIRMED);
       pushAll(
         this.#obstacles,
         wrong.filter(({ symptom }) => !lasting.has(symptom)),

@@ -58,6 +58,7 @@ export const DRAINING = 'faults without a backlog';
 export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const CALM_WORK = 'some work without a fault';
+export const UNCONFIRMED = 'a difference in one reading';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
 export const MIXED_LEADER = 'a leader of the new version between two upgrades';
@@ -93,6 +94,7 @@ const REMARKS = new Map([
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [CALM_WORK, ' (it failed or paused for a time, without making a stall)'],
+  [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
   [MIXED_LEADER, ' (in the stream or a consumer, none led old servers to the end of a wait)'],
@@ -266,7 +268,7 @@ function leavesOpen(topics: readonly string[], topic: string): boolean {
 /** A run that does not name a feature has a stream without it, and none makes up for the failures of another. */
 function holdsForAll(topic: string): boolean {
   return (
-    [CALM_WORK, MIXED_WORK, OUTAGES.failing].includes(topic) ||
+    [CALM_WORK, UNCONFIRMED, MIXED_WORK, OUTAGES.failing].includes(topic) ||
     topic.startsWith(CONSUMER_KEY) ||
     topic in NEVER_TESTED
   );

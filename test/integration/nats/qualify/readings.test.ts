@@ -21,6 +21,7 @@ import {
   EMPTIED,
   INFO,
   SEVERAL_BLOCKS,
+  UNCONFIRMED,
 } from '../../../../src/qualify/untested.js';
 import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
 import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
@@ -47,6 +48,7 @@ function misread(stream: TestedStream): Identify {
     const { seq } = found;
     if (name === 'LIFTED' && seq === 1 && new Room(stream).lifts !== null) return undefined;
     if (name === 'SWAPPED' && seq === 2 && swaps++ === 0) return ledger.messages[0];
+    if (name === 'ONCE' && seq === 2 && swaps++ === 0) return undefined;
     if ((name === 'SERIES' && seq === 300) || (name === 'MIRROR' && seq === 1)) return undefined;
     return identify(found);
   };
@@ -73,6 +75,16 @@ onServers('the readings of a stream', () => {
       SERIES: 'lost',
       MIRROR: 'lost',
     });
+  });
+
+  it('name a loss that only one of them shows', async () => {
+    vi.spyOn(TestedStream.prototype, 'needsTail').mockImplementation(function (this: TestedStream) {
+      Object.assign(this, { identify: misread(this) });
+      return false;
+    });
+    const { summary } = await runHarmed({ servers: 1, streams: [{ config: { name: 'ONCE' } }] });
+    expect(summary.verdict).toBe('held');
+    expect(summary.notTestedByStream['ONCE']).toContain(UNCONFIRMED);
   });
 
   it('keep a wrong payload that any read has given once', async () => {
