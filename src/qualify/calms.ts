@@ -1,29 +1,41 @@
 /** Work that fails without a fault is no stall if it succeeds again in time. A pass still has to name it. */
 import { UNSETTLED_MS, type Disturbances } from './disturbances.js';
-import { dutiesOf } from './duties.js';
-import { hasPaused, lapsesOf, partsIn, removalsIn, unexplainedIn } from './lapses.js';
+import { DELIVERED_WITHIN_MS, dutiesOf, type Duty } from './duties.js';
+import { AFTERMATH_MS, hasPaused, lapsesOf, partsIn, removalsIn } from './lapses.js';
 import type { TestedStream } from './stream.js';
 import { CALM_WORK } from './untested.js';
 
+/** Call it after the checks, which belong to the last calm. */
 export function untestedInCalms(stream: TestedStream, disturbances: Disturbances): string[] {
   const { beganMs, overMs } = disturbances;
-  const settled = disturbances
-    .calmsOf([stream, ...stream.origins].map(({ name }) => name))
-    .map(({ fromMs, untilMs }) => ({
-      fromMs: fromMs === beganMs ? fromMs : fromMs + UNSETTLED_MS.after,
-      untilMs: untilMs === overMs ? untilMs : untilMs - UNSETTLED_MS.before,
-    }))
-    .filter(({ fromMs, untilMs }) => fromMs < untilMs);
-  if (settled.length === 0) return [];
   const duties = dutiesOf(stream, removalsIn(stream));
-  const all = [...duties.load, ...duties.copying, ...duties.workloads, ...duties.consumers(null)];
-  const hasFailed = settled.some((span) =>
-    partsIn(all, span).some((part) => {
-      const hasLapsed = lapsesOf(part, span, stream).length > 0;
-      return part.symptom === 'unavailable'
-        ? hasLapsed && unexplainedIn(part, span, stream).length > 0
-        : hasLapsed || hasPaused(part, span.fromMs);
-    }),
-  );
+  const { load, copying, workloads, updates } = duties;
+  const all = [...load, ...copying, ...workloads, ...updates, ...duties.consumers(null)];
+  const calms = disturbances.calmsOf([stream, ...stream.origins].map(({ name }) => name));
+  const hasFailed = calms.some((calm) => {
+    const fromMs = calm.fromMs === beganMs ? beganMs : calm.fromMs + UNSETTLED_MS.after;
+    const untilMs =
+      calm.untilMs === overMs
+        ? Date.now() - DELIVERED_WITHIN_MS
+        : calm.untilMs - UNSETTLED_MS.before;
+    // `lapsesOf` leaves these margins out again.
+    const span = { fromMs: fromMs - AFTERMATH_MS, untilMs: untilMs + DELIVERED_WITHIN_MS };
+    return partsIn(all, span).some(
+      (part) =>
+        lapsesOf(part, span, stream).length > 0 || hasPaused(whileDue(part, overMs), fromMs),
+    );
+  });
   return hasFailed ? [CALM_WORK] : [];
+}
+
+/** Messages are rare after the load, so a wait counts then only if its message is known to have stayed. */
+function whileDue(duty: Duty, overMs: number): Duty {
+  const { attempts, endsWithLoad = false } = duty;
+  const kept = endsWithLoad
+    ? attempts.filter(({ atMs }) => atMs < overMs)
+    : attempts.filter(
+        ({ atMs, hasFailed, staysDue }) =>
+          !hasFailed || staysDue === true || atMs < overMs - DELIVERED_WITHIN_MS,
+      );
+  return { ...duty, attempts: kept };
 }

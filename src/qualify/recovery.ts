@@ -130,8 +130,7 @@ export class Recovery {
         parts: ['limits'],
         amount: shareOf(sent, isUnacknowledged),
       });
-      if (refused.isRejected === true && sent.some(({ seq }) => seq !== null))
-        partlyTaken.push(obstacle);
+      if (sent.some(({ seq }) => seq !== null)) partlyTaken.push(obstacle);
       return obstacle;
     };
     return await this.#watch.until(
@@ -235,9 +234,9 @@ export class Recovery {
     return (await Promise.all(obstacles)).filter((each) => each !== null);
   }
 
-  /** Waits until a series of steps of each workload succeeds. @param stalled  those to leave out */
-  async stepSeries(stalled: readonly string[] = []): Promise<Obstacle[]> {
-    const working = [...this.#stream.workloads].filter(([name]) => !stalled.includes(name));
+  /** Waits until a series of steps of each workload succeeds. */
+  async stepSeries(leftOut: readonly string[] = []): Promise<Obstacle[]> {
+    const working = [...this.#stream.workloads].filter(([name]) => !leftOut.includes(name));
     const obstacles = working.map(([name, { load }]) => {
       const length = load?.inARow ?? STEPS_IN_A_ROW;
       let attempts = 0;

@@ -204,6 +204,9 @@ export class Runner {
       if (!watch.order.hasJudged(disturbances)) untested.push(TAIL_ORDER);
     for (const { clients: own, untested } of streams.values())
       for (const client of own) pushAll(untested, client.untested ?? []);
+    await inTurns([...streams.values()], (stream) => {
+      pushAll(stream.untested, untestedInCalms(stream, disturbances));
+    });
     this.streams = withCoverage(results, plan, this.faults);
     const hasStalled = results.some(({ symptoms }) =>
       symptoms.some(({ verdict }) => verdict === 'stalled'),
@@ -333,7 +336,6 @@ export class Runner {
     for (const { untested } of streams.filter(lacksWrites)) untested.push(SKIPPABLE.writes);
     await inTurns(streams, (stream) => {
       pushAll(stream.untested, untestedInOutages(stream, this.#disturbances));
-      pushAll(stream.untested, untestedInCalms(stream, this.#disturbances));
     });
   }
 

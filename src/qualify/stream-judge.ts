@@ -114,7 +114,9 @@ export class StreamJudge {
   /** An update can repair what the faults have damaged, so all that its limits allow comes before it. */
   async lift(): Promise<void> {
     if (!this.#hasLifts || !this.#isOpen) return;
+    const { retried } = this.#recovery;
     await this.#writeWithinLimits();
+    if (this.#recovery.retried > retried) this.stream.untested.push(CALM_WORK);
     this.#isOpen = this.#passed(await this.#recovery.lift());
   }
 
@@ -191,18 +193,29 @@ export class StreamJudge {
       this.#owesSeries = isTaken && nth < SERIES_READING;
     }
     if (nth === 1) await this.#step();
-    const stalled = this.#stalls.flatMap(({ parts = [] }) => parts);
-    if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
+    if (nth === SERIES_READING) await this.#stepSeries();
     if (nth >= SERIES_READING) await this.#beginBacklog();
     this.#isOpen = this.#passed(await this.#recovery.mark());
     // It has passed a reading, so it had recovered before.
     if (nth > 1 && this.#recovery.retried > 0) this.stream.untested.push(CALM_WORK);
   }
 
+  /** `lifecycle` updates the consumers, which then have to serve a waiting pull again. */
+  async #stepSeries(): Promise<void> {
+    const leftOut = this.#stalls.flatMap(({ parts = [] }) => parts);
+    const writers = [...this.stream.workloads.keys()].filter((name) => name !== 'lifecycle');
+    pushAll(this.#obstacles, await this.#recovery.stepSeries([...leftOut, ...writers]));
+    if (this.stream.workloads.has('lifecycle')) await this.#wake();
+    pushAll(this.#obstacles, await this.#recovery.stepSeries([...leftOut, 'lifecycle']));
+  }
+
   /** Its consumers have passed a reading, so no other work wakes them. */
   async #wake(): Promise<void> {
     const sound = this.stream.consumers.filter(
-      ({ name }) => !this.#earlier.some((each) => each.symptom !== null && each.consumer === name),
+      ({ name }) =>
+        ![...this.#earlier, ...this.#obstacles].some(
+          (each) => each.symptom !== null && each.consumer === name,
+        ),
     );
     pushAll(this.#obstacles, await this.#recovery.wake(sound));
   }

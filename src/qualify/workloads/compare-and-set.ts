@@ -244,11 +244,17 @@ class CompareAndSet implements Client {
       if (each.subject !== subject || each.isRejected === true) return false;
       if (each.seq === null)
         return disturbances.passedUntilMs(each.sentMs) + LOST_AFTER_MS > sentMs;
-      return each.seq > revision || (each.acknowledgedMs ?? Infinity) + IN_FLIGHT_MS > sentMs;
+      // The earlier values of an absent key are gone.
+      return (
+        (revision > 0 && each.seq > revision) ||
+        (each.acknowledgedMs ?? Infinity) + IN_FLIGHT_MS > sentMs
+      );
     };
     if (ledger.messages.some(isRival)) return false;
-    const last = await admin.lastMessage(stream, subject).catch(() => null);
-    return last?.seq === revision;
+    return await admin.lastMessage(stream, subject).then(
+      (last) => (last?.seq ?? 0) === revision,
+      () => false,
+    );
   }
 
   async #send(

@@ -526,6 +526,19 @@ it.each([
   expect(recovery.refusedByLimits.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
+it('a sample within the limits does not pass by luck after three with unanswered messages', async () => {
+  const config = { max_msg_size: 1_024, max_msgs: 10 };
+  const { stream, recovery, admin } = await afterFaults(config, {}, { stallAtMostMs: 60_000 });
+  const { ledger, publisher } = stream;
+  admin.stateWith = () => Promise.resolve({});
+  vi.spyOn(publisher, 'publish').mockImplementation((subject, size) => {
+    const message = ledger.add(subject, size, 0);
+    if (message.id >= 60 || message.id % 8 > 0) ledger.acknowledge(message, message.id + 1);
+    return Promise.resolve(message);
+  });
+  expect((await recovery.loadWithinLimits())?.symptom).toBe('unavailable');
+});
+
 /** Reads from a subject with that many messages. */
 function holding(count: number): JetStreamAdmin['messageFrom'] {
   return (_, seq) => Promise.resolve(seq > count ? null : ({ seq } as StoredMessage));

@@ -374,12 +374,16 @@ it.each<[Work, Seconds, string[]]>([
   ['most of the load', [70, 200], [CALM_WORK]],
   ['deletes', [120, 121], [CALM_WORK]],
   ['confirmations', [120, 121], [CALM_WORK]],
+  ['load', [149, 150], [CALM_WORK]],
+  ['deletes', [170, 171], [CALM_WORK]],
+  ['deliveries', [145, 160], [CALM_WORK]],
   ['deliveries', [120, 125], []],
   ['deliveries', [120, 135], [CALM_WORK]],
 ])('%s fails in %j, and the only outage is from 60 to 70 s', (work, span, topics) => {
-  const times = { beganMs: 0, overMs: SECONDS * SECOND };
+  const times = { beganMs: 0, overMs: 150 * SECOND };
   const disturbances = Object.assign(disturbedBy([['n2', 60, 70]]), times);
-  expect(untestedInCalms(streamOf({ [work]: span }), disturbances)).toEqual(topics);
+  for (const limits of [{}, { discard: 'new', max_msgs: 5 }])
+    expect(untestedInCalms(streamOf({ [work]: span }, [limits]), disturbances)).toEqual(topics);
 });
 
 it('a message that comes again within the millisecond of its nak has not failed', () => {

@@ -110,6 +110,16 @@ onServers('consumers of a scenario', () => {
     if (verdict === 'held') expect(summary.notTestedByStream['S']).toContain(CALM_WORK);
   });
 
+  it('a waiting pull has to be served after the last update of its consumer', async () => {
+    using change = vi.spyOn(TestedConsumer.prototype, 'change');
+    using wake = vi.spyOn(TestedConsumer.prototype, 'wake');
+    const streams = [{ config: { name: 'S' }, consumers: ['books'], workloads: ['lifecycle'] }];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary.verdict).toBe('held');
+    const [changed, woken] = [change, wake].map(({ mock }) => mock.invocationCallOrder.at(-1)!);
+    expect(woken).toBeGreaterThan(changed!);
+  });
+
   it('a server that takes messages and finds none is found', async () => {
     const { open } = Entrances.prototype;
     const spy = vi.spyOn(Entrances.prototype, 'open').mockImplementation(async function (

@@ -202,6 +202,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     'misreported',
     { config: { max_msgs_per_subject: 1 }, workloads: ['compareAndSet'] },
   ],
+  ['creates no key', 'unavailable', { workloads: ['compareAndSet'], pauseMs: 1_000 }],
   ['ignores rollups', 'revived', { workloads: ['rollups'] }],
   ['ignores early rollups', 'revived', { workloads: ['rollups'] }],
   ['names a later sequence', 'lost', { workloads: ['messageIds'] }],

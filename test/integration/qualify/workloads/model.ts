@@ -331,6 +331,8 @@ export class Model {
               (this.isLossy && this.#has('takes a later revision during the faults')));
     if (Number(expected) > 0 && !isStale && this.#last % 2 === 0 && this.#has('invents conflicts'))
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
+    if (expected === '0' && !isStale && this.#has('creates no key'))
+      return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     if (isStale && !this.#has('ignores revisions') && !isLax() && !isInvented()) {
       this.#refused.set(message.subject, message);
       if (this.#has('stores what it refuses')) this.#store(message);
