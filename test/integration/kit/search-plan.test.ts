@@ -626,6 +626,18 @@ it.each([
   ]);
 });
 
+it('kills come before the first term and after the last', () => {
+  const messages = work([20, 20], 'serial', () => 0).map((each) => ({
+    ...each,
+    subject: 'in.a',
+    end: 'term' as const,
+  }));
+  const countsOf = (fault: ServiceFault): unknown[] =>
+    pointsOf(baselineOf(messages), fault).map(({ nth }) => nth);
+  expect(countsOf('killBeforeTerm')).toContain(1);
+  expect(countsOf('killAfterTerm')).toContain(messages.length);
+});
+
 describe('an instance with siblings has to work again after every fault', () => {
   const messages = work([20, 20], 'serial', () => 0);
   const ofOne = stepsOf(messages);

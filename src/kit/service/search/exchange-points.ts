@@ -21,8 +21,8 @@ import {
   exchangesFor,
   handlerGoals,
   handlerOf,
+  lastOf,
   longestOf,
-  missesLast,
   SAMPLE,
   type Handler,
 } from './handler-exchanges.js';
@@ -57,7 +57,7 @@ interface Use {
    * may create what the others find, and the last may complete it. Or they only connect, which need not recur.
    */
   readonly edges: readonly (readonly Goal[])[];
-  /** Whether the last message that needs it on some path gets no point. */
+  /** Whether the last message of a path gets no point, because nothing shows which exchanges it awaits. */
   readonly missesLast: boolean;
   /** The names of those paths. */
   readonly needing: readonly string[];
@@ -215,9 +215,7 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage or an orderly close at a middle exchange of ${between}`]
         : []),
-      ...(use.missesLast
-        ? [`a fault at the last exchanges of ${between} for some kind of message`]
-        : []),
+      ...(use.missesLast ? [`a fault at the last exchanges of ${between} (no ack or reply)`] : []),
       ...(use.setsUpLast
         ? [
             `an outage of ${dependency} before the last message, for which ${service.name} sets something up`,
@@ -270,11 +268,11 @@ function usesIn(baseline: Baseline): Use[] {
       const handlers = handled
         .map((each) => handlerGoals(each, polls, where))
         .filter(({ length }) => length > 0);
-      const edges = paths
-        .flatMap((each) => edgesOf(each, pollsOften))
-        .map((each) =>
-          handlerGoals(each, polls, where).map((goal) => ({ ...goal, mayNotRecur: true })),
-        );
+      const unusual = paths.flatMap((each) => edgesOf(each, pollsOften));
+      const lasts = paths.flatMap((each) => lastOf(each, polls, [...handled, ...unusual]));
+      const edges = [...unusual, ...lasts].map((each) =>
+        handlerGoals(each, polls, where).map((goal) => ({ ...goal, mayNotRecur: true })),
+      );
       // A poll may have fallen into the time of a handler.
       const known = paths
         .flatMap(({ typical }) => shapesOf(typical.own))
@@ -311,7 +309,7 @@ function usesIn(baseline: Baseline): Use[] {
         dependency,
         handlers,
         edges,
-        missesLast: paths.some((each) => missesLast(each, [...handlers, ...edges].flat())),
+        missesLast: paths.some((each) => each.endsUnseen && needsAny(each)),
         needing: paths.filter(needsAny).map(({ of }) => of),
         background,
         ...loaded,

@@ -22,7 +22,7 @@ import {
   forOutages,
 } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
-import { atFrames } from './frame-points.js';
+import { atFrames, FINAL_FRAMES } from './frame-points.js';
 import type { PointFinder } from './goal.js';
 import {
   FROM_THE_START,
@@ -82,14 +82,11 @@ function row<Seen extends Observed>({ effect, proof, ...facts }: Row<Seen>): Sea
   return { ...facts, inject };
 }
 
-/** The frames that end a handler which went well. */
-const ENDS: readonly FaultTrigger[] = ['ack', 'reply'];
-
 const kill = (on: Injection): Promise<ending.Ending> => ending.endProcess('SIGKILL', on);
 
 /** At the end of a handler, its message comes again. */
 function killBeforeEnd(at: FaultTrigger, happens: string, finds: string): SearchFault {
-  const edge = ENDS.includes(at) ? 'first' : undefined;
+  const edge = FINAL_FRAMES.includes(at) ? 'first' : undefined;
   return row({
     frame: { at, passes: false },
     hits: 'process',
@@ -107,7 +104,7 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   return row({
     frame: { at, passes: true },
     hits: 'process',
-    points: atFrames(at, { tries, edge: ENDS.includes(at) ? 'last' : undefined }),
+    points: atFrames(at, { tries, edge: FINAL_FRAMES.includes(at) ? 'last' : undefined }),
     effect: kill,
     proof: ending.endedInTime,
     happens: `The service is killed, and its ${frame} arrives.`,

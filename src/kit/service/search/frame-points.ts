@@ -7,6 +7,9 @@ import { absent, HIDDEN, placeIn, type PointFinder } from './goal.js';
 import { byHandler, lastLike, offsetsIn } from './publish-sites.js';
 import { causeRule, partsOf, sitesIn } from './sites.js';
 
+/** After these, a message does not come again. */
+export const FINAL_FRAMES: readonly (FaultTrigger | Step['kind'])[] = ['ack', 'term', 'reply'];
+
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
   term: 'no service terminated a message',

@@ -1,11 +1,11 @@
 /** Which exchanges with a dependency each message of a handler has needed, and how another trial finds them. */
-import { isDeepStrictEqual } from 'node:util';
 import { minOf } from '../../../base/collections.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { INPUTS, type TimedStep } from '../proxy/traffic.js';
 import type { Where } from './background-points.js';
 import { endOf } from './batches.js';
 import { fits, indexesOf, shapesOf, unorderedShapes, type Shape } from './exchange-shapes.js';
+import { FINAL_FRAMES } from './frame-points.js';
 import type { Goal } from './goal.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { deliveryKey } from './paths.js';
@@ -22,7 +22,7 @@ interface Handled {
 }
 
 interface Confirmed extends Handled {
-  /** How many of its exchanges came before its ack or reply. */
+  /** How many of its exchanges came before its answer. */
   readonly awaited: number;
 }
 
@@ -32,8 +32,10 @@ export interface Handler extends Pick<Goal, 'path'> {
   readonly all: readonly Handled[];
   readonly usual: readonly Handled[];
   readonly typical: Handled;
-  /** Some of the last ones that have an ack or a reply. */
+  /** Some of the last ones that have an ack, a term or a reply. */
   readonly tail: readonly Confirmed[];
+  /** Whether the very last got no answer at all. */
+  readonly endsUnseen: boolean;
 }
 
 export function handlerOf(
@@ -56,10 +58,11 @@ export function handlerOf(
   const typical = usual.find(({ own }) => own.length === count)!;
   const tail = handledFrom(Math.max(0, site.steps.length - SAMPLE.messages)).flatMap((each) => {
     const end = endOf(each.step, steps);
-    if (end?.kind !== 'ack' && end?.kind !== 'reply') return [];
+    if (end === undefined || !FINAL_FRAMES.includes(end.kind)) return [];
     return { ...each, awaited: each.own.filter(({ atMs }) => atMs <= end.atMs).length };
   });
-  return { source: site.where, all, usual, typical, tail };
+  const endsUnseen = endOf(site.steps.at(-1)!, steps) === undefined;
+  return { source: site.where, all, usual, typical, tail, endsUnseen };
 }
 
 /** The same for the message with the most exchanges, if some need more than a typical one. */
@@ -83,11 +86,22 @@ export function edgesOf(handler: Handler, polls: boolean): Handler[] {
     .map((each) => onlyFor(each, handler));
 }
 
-export function missesLast({ source, tail }: Handler, goals: readonly Goal[]): boolean {
-  const last = tail.findLast(({ awaited }) => awaited > 0);
-  const isAtLast = ({ points: [point], lastNth = point!.nth }: Goal): boolean =>
-    lastNth === last?.nth && isDeepStrictEqual({ ...point, ...source }, point);
-  return last !== undefined && !goals.some(isAtLast);
+/**
+ * The same for the last message that awaits any exchange, unless the points of the typical one meet them all.
+ *
+ * @param others  those that have points of their own
+ */
+export function lastOf(handler: Handler, polls: boolean, others: readonly Handler[]): Handler[] {
+  const last = handler.tail.findLast(({ awaited }) => awaited > 0);
+  if (last === undefined || others.some(({ typical }) => typical.step === last.step)) return [];
+  const met = shapesOf(handler.typical.own).flatMap((shape, at) => {
+    if (lastWith(handler, at, polls ? shape : null) !== last) return [];
+    return polls ? indexesOf(last.own, shape)[shape.nth - 1]! : at;
+  });
+  const awaited = { ...last, own: last.own.slice(0, last.awaited) };
+  return new Set(met).size === last.awaited
+    ? []
+    : [onlyFor(awaited, { ...handler, tail: [awaited] })];
 }
 
 function onlyFor(message: Handled, handler: Handler): Handler {

@@ -600,11 +600,43 @@ describe('a connection that opens late', () => {
   });
 });
 
-it.each([
-  [50, []],
-  [300, ['a fault at the last exchanges of shop with db for some kind of message']],
-])('among polls, a last request of %i bytes leaves out %j', (bytes, texts) => {
-  const own = MESSAGES.map(({ beganMs }, at) => [beganMs + 1, at < 7 ? 50 : bytes, 1] as const);
-  const baseline = baselineOf(onConnection([...own, [2_000, 900, 0], [2_500, 900, 0]]));
-  expect(exchangesLeftOut(baseline).filter((text) => text.includes('last'))).toEqual(texts);
+it('each exchange of the last message gets a point, whatever its sizes, its answer and the polls', () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const prng = createPrng(seed);
+    const [growth, further] = [prng.pick('growth', [0, 40]), prng.below('further', 2)];
+    const sent = MESSAGES.flatMap(({ beganMs }, nth) =>
+      [50, 100 + growth * nth, 600]
+        .slice(0, nth === 7 ? 2 + further : 2)
+        .map((bytes, at) => [beganMs + 1 + at, bytes, at + 1] as const),
+    );
+    const late = Array.from(
+      { length: prng.below('late', 4) },
+      (_, at) => [2_000 + 500 * at, 50, 0] as const,
+    );
+    const exchanges = onConnection([...sent, ...late]);
+    const end = prng.pick('end', [{}, { end: 'term' }] as const);
+    const baseline = baselineOf(exchanges);
+    const steps = stepsOf(MESSAGES.map((each) => ({ ...each, ...end })));
+    const services = [{ ...baseline.services[0]!, steps }];
+    const goals = atDependencyRequests({
+      baseline: { ...baseline, services },
+      options: {},
+      prng,
+    }) as Goal[];
+    const hit = goals.flatMap(({ points, shape }) => {
+      const point = points.find(({ nth }) => nth === 8);
+      const own = exchanges.filter((each) => each.atMs > 1_400 && (!shape || fits(each, shape)));
+      return point === undefined ? [] : own[(shape?.nth ?? point.exchange!) - 1]?.nth;
+    });
+    expect(hit, `seed ${seed}`).toEqual(expect.arrayContaining([1, 2, 3].slice(0, 2 + further)));
+  }
+});
+
+it('a last message without an answer is named', () => {
+  const baseline = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])));
+  const steps = stepsOf(MESSAGES).filter(({ kind }) => kind !== 'ack');
+  const services = [{ ...baseline.services[0]!, steps }];
+  const text = 'a fault at the last exchanges of shop with db (no ack or reply)';
+  expect(exchangesLeftOut({ ...baseline, services })).toContain(text);
+  expect(exchangesLeftOut(baseline)).not.toContain(text);
 });
