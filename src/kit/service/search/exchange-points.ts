@@ -21,7 +21,7 @@ import {
   exchangesFor,
   handlerGoals,
   handlerOf,
-  lastOf,
+  lastsOf,
   longestOf,
   SAMPLE,
   type Handler,
@@ -203,6 +203,7 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
     const count = [...handlers, ...edges, background].flatMap((goals) =>
       goals.slice(EXCHANGES_MAX),
     ).length;
+    const ofLast = edges.filter((own) => own.some(({ lastNth }) => lastNth !== undefined));
     const between = `${service.name} with ${dependency}`;
     const isInParts = service.exchanges.some(
       (each) => each.dependency === dependency && each.restMs !== undefined,
@@ -212,7 +213,7 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
         ? [`a fault after the first part of a response to ${service.name} from ${dependency}`]
         : []),
       ...(count === 0 ? [] : [`${counted(count, 'further exchange')} of ${between}`]),
-      ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
+      ...([...handlers, ...ofLast, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage or an orderly close at a middle exchange of ${between}`]
         : []),
       ...(use.missesLast ? [`a fault at the last exchanges of ${between} (no ack or reply)`] : []),
@@ -269,7 +270,7 @@ function usesIn(baseline: Baseline): Use[] {
         .map((each) => handlerGoals(each, polls, where))
         .filter(({ length }) => length > 0);
       const unusual = paths.flatMap((each) => edgesOf(each, pollsOften));
-      const lasts = paths.flatMap((each) => lastOf(each, polls, [...handled, ...unusual]));
+      const lasts = paths.flatMap((each) => lastsOf(each, polls, [...handled, ...unusual]));
       const edges = [...unusual, ...lasts].map((each) =>
         handlerGoals(each, polls, where).map((goal) => ({ ...goal, mayNotRecur: true })),
       );

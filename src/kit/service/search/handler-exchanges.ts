@@ -87,21 +87,32 @@ export function edgesOf(handler: Handler, polls: boolean): Handler[] {
 }
 
 /**
- * The same for the last message that awaits any exchange, unless the points of the typical one meet them all.
+ * The same for the last message that awaits any exchange, and the last with the usual number of them, unless
+ * the points of the typical one meet them all.
  *
  * @param others  those that have points of their own
  */
-export function lastOf(handler: Handler, polls: boolean, others: readonly Handler[]): Handler[] {
-  const last = handler.tail.findLast(({ awaited }) => awaited > 0);
-  if (last === undefined || others.some(({ typical }) => typical.step === last.step)) return [];
-  const met = shapesOf(handler.typical.own).flatMap((shape, at) => {
-    if (lastWith(handler, at, polls ? shape : null) !== last) return [];
-    return polls ? indexesOf(last.own, shape)[shape.nth - 1]! : at;
+export function lastsOf(handler: Handler, polls: boolean, others: readonly Handler[]): Handler[] {
+  const { shapes, isRegular } = patternOf(handler, polls);
+  const lasts = [
+    handler.tail.findLast(({ awaited }) => awaited > 0),
+    polls ? undefined : lastUsual(handler),
+  ];
+  return [...new Set(lasts)].flatMap((last) => {
+    if (last === undefined || others.some(({ typical }) => typical.step === last.step)) return [];
+    const met = shapes.flatMap((shape, at) => {
+      if (lastWith(handler, at, isRegular ? null : shape) !== last) return [];
+      return isRegular ? at : indexesOf(last.own, shape)[shape.nth - 1]!;
+    });
+    const awaited = { ...last, own: last.own.slice(0, last.awaited) };
+    return new Set(met).size === last.awaited
+      ? []
+      : onlyFor(awaited, { ...handler, tail: [awaited] });
   });
-  const awaited = { ...last, own: last.own.slice(0, last.awaited) };
-  return new Set(met).size === last.awaited
-    ? []
-    : [onlyFor(awaited, { ...handler, tail: [awaited] })];
+}
+
+function lastUsual({ tail, typical }: Handler): Confirmed | undefined {
+  return tail.findLast(({ own }) => own.length === typical.own.length);
 }
 
 function onlyFor(message: Handled, handler: Handler): Handler {
@@ -110,9 +121,10 @@ function onlyFor(message: Handled, handler: Handler): Handler {
 }
 
 /** If each message has the same number of exchanges in a fixed order, and nothing comes in between, their places are certain. */
-export function handlerGoals(handler: Handler, polls: boolean, where: Where): Goal[] {
-  const { source, usual, typical, path } = handler;
-  const { nth, own } = typical;
+function patternOf(
+  { usual, typical: { own } }: Handler,
+  polls: boolean,
+): { readonly shapes: readonly Shape[]; readonly isRegular: boolean } {
   const unordered = polls
     ? null
     : unorderedShapes(
@@ -121,9 +133,16 @@ export function handlerGoals(handler: Handler, polls: boolean, where: Where): Go
       );
   const isRegular =
     !polls && unordered === null && usual.every((each) => each.own.length === own.length);
-  return (unordered ?? shapesOf(own)).map((shape, at) => {
+  return { shapes: unordered ?? shapesOf(own), isRegular };
+}
+
+export function handlerGoals(handler: Handler, polls: boolean, where: Where): Goal[] {
+  const { source, usual, typical, path } = handler;
+  const { nth, own } = typical;
+  const { shapes, isRegular } = patternOf(handler, polls);
+  return shapes.map((shape, at) => {
     const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
-    const last = lastWith(handler, at, polls ? shape : null);
+    const last = lastWith(handler, at, isRegular ? null : shape);
     const exchange = (isRegular ? at : commonest(places)) + 1;
     return {
       points: [{ ...where, ...source, nth, exchange }],
@@ -138,18 +157,14 @@ export function handlerGoals(handler: Handler, polls: boolean, where: Where): Go
 /**
  * The last message that awaits this exchange of the typical one. Later ones may have nothing to write.
  *
- * @param shape  null: no poll shifts its place
+ * @param shape  null: its place is certain
  */
-function lastWith(
-  { typical, tail }: Handler,
-  at: number,
-  shape: Shape | null,
-): Confirmed | undefined {
+function lastWith(handler: Handler, at: number, shape: Shape | null): Confirmed | undefined {
   if (shape !== null)
-    return tail.findLast(
+    return handler.tail.findLast(
       ({ own, awaited }) => indexesOf(own.slice(0, awaited), shape).length >= shape.nth,
     );
-  const last = tail.findLast(({ own }) => own.length === typical.own.length);
+  const last = lastUsual(handler);
   return at < (last?.awaited ?? 0) ? last : undefined;
 }
 

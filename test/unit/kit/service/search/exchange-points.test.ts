@@ -79,7 +79,12 @@ it('each exchange of a handler gets a point, whatever polls come in between', ()
       prng,
     }) as Goal[];
     const other = trialOf(sizes, pollMs, prng);
-    const hit = goals.map(({ points: [point], shape }) => {
+    // A poll in a late handler gets a point too, and the other trial may end before its next one.
+    const sure = goals.filter(
+      ({ points: [point], shape, mayNotRecur }) =>
+        !(mayNotRecur && point!.at !== 'ready' && shape?.bytes === 900),
+    );
+    const hit = sure.map(({ points: [point], shape }) => {
       const fromMs = point!.at === 'ready' ? 0 : MESSAGES[point!.nth! - 1]!.receivedMs;
       const later = other.filter(
         (each) => each.atMs >= fromMs && (shape === undefined || fits(each, shape)),
@@ -603,10 +608,11 @@ describe('a connection that opens late', () => {
 it('each exchange of the last message gets a point, whatever its sizes, its answer and the polls', () => {
   for (let seed = 1; seed <= 200; seed++) {
     const prng = createPrng(seed);
+    const middle = prng.between('middle', 1, 3);
     const [growth, further] = [prng.pick('growth', [0, 40]), prng.below('further', 2)];
     const sent = MESSAGES.flatMap(({ beganMs }, nth) =>
       [50, 100 + growth * nth, 600]
-        .slice(0, nth === 7 ? 2 + further : 2)
+        .slice(0, nth === 7 ? 2 + further : nth === 4 ? middle : 2)
         .map((bytes, at) => [beganMs + 1 + at, bytes, at + 1] as const),
     );
     const late = Array.from(
@@ -639,4 +645,10 @@ it('a last message without an answer is named', () => {
   const text = 'a fault at the last exchanges of shop with db (no ack or reply)';
   expect(exchangesLeftOut({ ...baseline, services })).toContain(text);
   expect(exchangesLeftOut(baseline)).not.toContain(text);
+});
+
+it('the middle exchanges of a long last message are named', () => {
+  const further = [2, 3, 4, 5].map((nth) => [1_400 + nth, 50, nth] as const);
+  const sent = [...MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1] as const), ...further];
+  expect(exchangesLeftOut(baselineOf(onConnection(sent))).join()).toContain('a middle exchange');
 });
