@@ -8,6 +8,7 @@ import { refuseIfEnded } from '../io/waits.js';
 import { isInMemory, isQueue, limitOf, refusingLimits, FULL } from './config.js';
 import { SIZE_MIN } from './ledger.js';
 import type { TestedStream } from './stream.js';
+import { CALM_WORK } from './untested.js';
 
 const MIB = 1_048_576;
 /** The largest block of a server, and a little more. Upstream: filestore.go, maxBlockSize. */
@@ -49,6 +50,7 @@ export async function fillBlocks(
       const isStored = await publisher.fill(length, size, isUnique);
       bytesLeft -= length * size;
       left -= length;
+      if (!isStored) stream.untested.push(CALM_WORK);
       if (!isStored && ++failures === FAILURES_MAX) break;
     }
   }

@@ -16,6 +16,7 @@ import { symptomOf, undecided, type Reason } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Seen } from './workloads/workload.js';
 import { behindBy, proven, type Obstacle } from './symptoms.js';
+import { UNCONFIRMED } from './untested.js';
 
 /** A single report may come from a store that is being rebuilt. */
 const REPORTS = 2;
@@ -39,6 +40,7 @@ export class LastLook {
     const changes =
       isSuspect && (await passes(CONFIRM_AFTER_MS, signal)) ? await this.#changes(read) : [];
     refuseIfEnded(signal);
+    if (isSuspect && changes.length === 0) this.#stream.untested.push(UNCONFIRMED);
     const checked = check();
     const seen = seenIn(copies, checked, this.#stream);
     const { replicas } = this.#recovery;

@@ -25,6 +25,7 @@ import { fillBlocks } from './fill.js';
 import { inTurns } from './in-turns.js';
 import { Inventory } from './inventory.js';
 import { judgeStreams } from './judge.js';
+import { foundInStore } from './ledger.js';
 import { untestedInOutages } from './outages.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
@@ -136,6 +137,9 @@ export class Runner {
     await using entrances = new Entrances(disturbances);
     await entrances.open(bed, signal);
     const streams = await this.#create(clients, new Inventory(servers, this.hasFollowerStates));
+    // A get that only asks whether a message is there can still give a wrong one.
+    clients.admin.onMessage = (name, stored) =>
+      void streams.get(name)?.identify(foundInStore(stored));
     const monitor = new ClusterMonitor(servers);
     void monitor.run(signal, () => {
       for (const stream of streams.values()) {

@@ -9,7 +9,8 @@ import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { stallLimitOf, type StallLimits } from './stall-limits.js';
 import type { TestedStream } from './stream.js';
-import { THOUSANDTHS, type Obstacle } from './symptoms.js';
+import { THOUSANDTHS, VERDICTS, type Obstacle } from './symptoms.js';
+import { UNCONFIRMED } from './untested.js';
 
 export interface RecoveryOptions {
   readonly admin: JetStreamAdmin;
@@ -89,6 +90,7 @@ export class StallWatch {
     const now = (): number => performance.now() - monitor.lateMs;
     let best = { progress: -Infinity, atMs: now() };
     let longestMs = 0;
+    let wasViolated = false;
     for (let failures = 0; ; failures++) {
       const startedMs = now();
       longestMs = Math.max(longestMs, startedMs - best.atMs);
@@ -97,9 +99,11 @@ export class StallWatch {
       if (obstacle?.isFinal === true) return obstacle;
       if (obstacle === null) {
         if (failures > 0) this.retried++;
+        if (wasViolated) stream.untested.push(UNCONFIRMED);
         if (timerMs === undefined) stream.stallMs = Math.max(stream.stallMs, longestMs);
         return null;
       }
+      wasViolated ||= VERDICTS[obstacle.symptom] === 'violated';
       const progress = progressOf();
       if (progress > best.progress) best = { progress, atMs: now() };
       if (startedMs > best.atMs + stallAtMostMs) {

@@ -63,6 +63,8 @@ const DESCRIPTION_MAX = 32_768;
 const ANSWER_AFTER_SIGNAL_MS = 1_000;
 
 export class JetStreamApi {
+  /** Called with the result of each get. */
+  onMessage?: (stream: string, stored: StoredMessage) => void;
   protected readonly connection: NatsConnection;
   protected readonly settings: Settings;
   readonly #signal: AbortSignal | undefined;
@@ -189,7 +191,10 @@ export class JetStreamApi {
   async #message(stream: string, request: Json): Promise<StoredMessage | null> {
     const asked = this.request(`STREAM.MSG.GET.${stream}`, request);
     const answer = await unlessApiError(asked, API_ERROR.noMessage);
-    return answer === null ? null : storedFrom(objectOf(answer['message']));
+    if (answer === null) return null;
+    const stored = storedFrom(objectOf(answer['message']));
+    this.onMessage?.(stream, stored);
+    return stored;
   }
 
   /**

@@ -4,7 +4,7 @@
  * the worker has acknowledged it, and then has no work left.
  */
 import { randomUUID } from 'node:crypto';
-import { maxOf, minOf, sumOf } from '../../base/collections.js';
+import { getOrInsert, maxOf, minOf, sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
@@ -88,6 +88,8 @@ export class TestedConsumer implements Client, Changeable {
   readonly #title: string;
   readonly #deliveries: Deliveries;
   readonly #passes = new Passes();
+  /** By reading: the result of `newestMsOf`. */
+  readonly #newestMs = new Map<Seen['held'], number>();
   /** Null: nobody pulls, or it takes no such pull. */
   #longPull: LongPull | null = null;
   /** Since when it has reported no work although it owes a message; null: it does not. */
@@ -412,18 +414,33 @@ export class TestedConsumer implements Client, Changeable {
 
   async #open(held: Seen['held'], info: Json): Promise<Obstacle | null> {
     const { mark, disturbances, ledger } = this.#context;
+    const dueMs = getOrInsert(this.#newestMs, held, () => this.#newestMsOf(held));
     const owed = await this.#owed(this.#withLater(held), info);
     if (owed !== null) return owed;
-    if (this.#deliveries.newest.sentMs < disturbances.overMs) {
+    const { sentMs: deliveredMs } = this.#deliveries.newest;
+    if (deliveredMs < dueMs) {
       // A limit has removed all that it owed, so it gets new messages.
       await mark();
-      const text = `${this.#title} has delivered nothing since the faults`;
+      const what =
+        deliveredMs < disturbances.overMs
+          ? 'nothing since the faults'
+          : 'none of its latest messages';
+      const text = `${this.#title} has delivered ${what}`;
       const { length: amount } = ledger.messages.filter(
-        (each) => each.sentMs >= disturbances.overMs && this.selects(each),
+        (each) => each.sentMs >= Math.max(disturbances.overMs, deliveredMs) && this.selects(each),
       );
       return { symptom: 'undelivered', amount: amount || 1, parts: ['deliveries'], text };
     }
     return this.#unfinished(info);
+  }
+
+  /** When the last message for it was sent before a reading. Only that one or a later one shows that it still delivers. */
+  #newestMsOf(held: Seen['held']): number {
+    const { publisher, disturbances } = this.#context;
+    const timesMs = [...held.values(), ...publisher.markers].flatMap((each) =>
+      each !== null && this.selects(each) ? each.sentMs : [],
+    );
+    return maxOf([disturbances.overMs, ...timesMs]);
   }
 
   /** Adds what it has delivered beyond a reading. Its worker may want those messages again too. */

@@ -73,6 +73,7 @@ export class LongPull {
     if (pull === null) return null;
     await passes(Math.max(0, pull.sinceMs + ageMs - Date.now()), signal);
     const hasCome = await send();
+    this.hasSkipped ||= hasCome === null;
     if (hasCome === null) return null;
     const lateMs = Date.now() + dueMs + OVERDUE_MS;
     await poll(UNTIL_OVER, () => hasCome() || this.#open !== pull || signal.aborted);

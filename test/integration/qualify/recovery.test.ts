@@ -17,6 +17,7 @@ import { Recovery } from '../../../src/qualify/recovery.js';
 import { Room } from '../../../src/qualify/room.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
+import { UNCONFIRMED } from '../../../src/qualify/untested.js';
 import { weightsIn } from '../../../src/qualify/weights.js';
 import { Deliveries } from '../../../src/qualify/workloads/deliveries.js';
 import type { WorkloadName } from '../../../src/qualify/workloads/list.js';
@@ -718,6 +719,16 @@ it('a proof outlasts the wait for something else', async () => {
   const first = [{ symptom: 'skipped', isFinal: true }, { symptom: 'behind' }];
   const client = { confirmed: 0, audit: vi.fn().mockReturnValueOnce(first).mockReturnValue([]) };
   expect(await recovery.audit(NOTHING, [client])).toEqual([first[0]]);
+});
+
+it.each([
+  ['vanished', [UNCONFIRMED]],
+  ['behind', []],
+])('what was %s at one look and right at the next leaves %j', async (symptom, topics) => {
+  const { stream, recovery } = await afterFaults({}, {}, { stallAtMostMs: 60_000 });
+  const audit = vi.fn().mockReturnValueOnce([{ symptom }]).mockReturnValue([]);
+  expect(await recovery.audit(NOTHING, [{ confirmed: 0, audit }])).toEqual([]);
+  expect(stream.untested).toEqual(topics);
 });
 
 it('a stall leaves out only the series of its own workload', async () => {

@@ -120,6 +120,20 @@ onServers('consumers of a scenario', () => {
     expect(woken).toBeGreaterThan(changed!);
   });
 
+  it('a consumer that stops in the series is found, although its messages expire', async () => {
+    const { take } = TestedConsumer.prototype;
+    using series = vi.spyOn(Publisher.prototype, 'series');
+    using _dead = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      if (series.mock.calls.length === 0) take.call(this, delivery);
+    });
+    const streams = [{ config: { name: 'S', max_age: 2e9 }, consumers: ['books'] }];
+    const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '8s' } });
+    expect(summary.streams[0]!.reasons.join()).toContain('delivered none of its latest messages');
+  });
+
   it('a server that takes messages and finds none is found', async () => {
     const { open } = Entrances.prototype;
     const spy = vi.spyOn(Entrances.prototype, 'open').mockImplementation(async function (

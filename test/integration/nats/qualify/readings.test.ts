@@ -17,6 +17,7 @@ import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import {
   BACKLOG,
+  CALM_WORK,
   DRAINING,
   EMPTIED,
   INFO,
@@ -87,17 +88,28 @@ onServers('the readings of a stream', () => {
     expect(summary.notTestedByStream['ONCE']).toContain(UNCONFIRMED);
   });
 
+  it('name a refusal while the blocks were filled', async () => {
+    vi.spyOn(Publisher.prototype, 'fill').mockResolvedValueOnce(false);
+    const streams = [{ config: { name: 'S' } }];
+    const { summary } = await runHarmed({ servers: 1, fillBlocks: 1, streams });
+    expect(summary.notTestedByStream['S']).toContain(CALM_WORK);
+  });
+
   it('keep a wrong payload that any read has given once', async () => {
-    vi.spyOn(TestedStream.prototype, 'needsTail').mockImplementation(function (this: TestedStream) {
-      const found = { seq: 1, timestamp: 0n, subject: 'S', payload: Buffer.from('?'), headers: [] };
-      if (this.name !== 'S') this.identify(found);
-      return false;
-    });
+    const created = vi.spyOn(JetStreamAdmin.prototype, 'createStream');
+    const getWrong: Harm = async (own) => {
+      const admin = created.mock.contexts.at(-1) as JetStreamAdmin;
+      const stored = { ...(await own.messageAt('S', 1))!, payload: Buffer.from('?') };
+      for (const name of ['T', 'ALL']) admin.onMessage!(name, stored);
+    };
     const streams = [{ name: 'S' }, { name: 'T' }, { name: 'ALL', sources: [{ name: 'S' }] }];
-    const { summary } = await runHarmed({
-      servers: 1,
-      streams: streams.map((config) => ({ config })),
-    });
+    const { summary } = await runHarmed(
+      {
+        servers: 1,
+        streams: streams.map((config) => ({ config })),
+      },
+      getWrong,
+    );
     expect(summary.streams.map(({ symptom }) => symptom)).toEqual([null, 'changed', 'changed']);
   });
 
