@@ -2,6 +2,7 @@
  * Waits after the faults until a stream takes its load again, and its clients are served. Each wait
  * returns what stood in its way; null: nothing did.
  */
+import pLimit from 'p-limit';
 import { getOrInsert } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { objectOf } from '../base/json.js';
@@ -76,16 +77,14 @@ export class Recovery {
 
   /** Waits until each of these consumers has served a pull that waits. */
   async wake(consumers: readonly TestedConsumer[]): Promise<Obstacle[]> {
+    const inTurn = pLimit(1);
     const obstacles = consumers.map((consumer) => {
       let attempts = 0;
-      return this.#watch.until(
-        () =>
-          consumer.wake(
-            this.#options.signal,
-            WAKE_UPS * (attempts++ === 0 ? 1 : AFTER_FAILED_STEP),
-          ),
-        () => 0,
-      );
+      const attempt = (): Promise<Obstacle | null> => {
+        const inARow = WAKE_UPS * (attempts++ === 0 ? 1 : AFTER_FAILED_STEP);
+        return consumer.wake(this.#options.signal, { inARow, inTurn });
+      };
+      return this.#watch.until(attempt, () => 0);
     });
     return (await Promise.all(obstacles)).filter((each) => each !== null);
   }

@@ -29,7 +29,7 @@ import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { LongPull, type Probe } from './long-pull.js';
 import { Passes } from './passes.js';
-import { probesOf } from './probes.js';
+import { probesOf, type Probing } from './probes.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
@@ -182,17 +182,13 @@ export class TestedConsumer implements Client, Changeable {
     return consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal);
   }
 
-  /**
-   * A pull that already waits has to get new messages, and a redelivery unless that can be gone by then.
-   *
-   * @param inARow  how many plain messages come at the end
-   */
-  async wake(signal: AbortSignal, inARow: number): Promise<Obstacle | null> {
+  /** A pull that already waits has to get new messages, and a redelivery unless that can be gone by then. */
+  async wake(signal: AbortSignal, probing: Probing): Promise<Obstacle | null> {
     if (this.#longPull === null) return null;
     // A redelivery would wake it, too.
     const due = this.#dueMistakes.splice(0);
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
-    const missed = await this.#longPull.firstMissed(this.#probes(inARow), signal);
+    const missed = await this.#longPull.firstMissed(this.#probes(probing), signal);
     this.#dueMistakes = due;
     if (missed === null) return null;
     const text = `${this.#title} gives a waiting pull no ${missed.what}`;
@@ -205,7 +201,7 @@ export class TestedConsumer implements Client, Changeable {
     };
   }
 
-  #probes(inARow: number): Probe[] {
+  #probes(probing: Probing): Probe[] {
     const ignoreNext = (): (() => boolean) => {
       const all = this.redeliveries['the ack wait'];
       const { length: from } = all;
@@ -213,7 +209,7 @@ export class TestedConsumer implements Client, Changeable {
       return () => all.slice(from).some(({ hasFailed }) => !hasFailed);
     };
     const mayNotReturn = this.#context.mayLackMessages() || this.#limitsDeliveries;
-    return probesOf(this.#context, inARow, {
+    return probesOf(this.#context, probing, {
       selects: (message) => this.selects(message),
       hasGot: (message) => this.#deliveries.deliveredMs(message) > 0,
       ignoreNext: mayNotReturn ? null : ignoreNext,

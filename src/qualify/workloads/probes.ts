@@ -1,5 +1,7 @@
 /** The messages that a waiting pull has to get. */
+import type { LimitFunction } from 'p-limit';
 import { spread } from '../../base/collections.js';
+import { poll } from '../../io/waits.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
 import { WAIT_NS_MAX } from './consumer-config.js';
 import type { Probe } from './long-pull.js';
@@ -8,6 +10,14 @@ import type { Context } from './workload.js';
 const SUBJECTS_MAX = 4;
 const HEADERS = { 'Lockstep-Probe': '1' };
 const OLD_PULL_MS = 4_000;
+const FOR_THE_DELIVERY = { withinMs: 1_000, everyMs: 5 };
+
+export interface Probing {
+  /** How many plain messages come at the end. */
+  readonly inARow: number;
+  /** The consumers of a stream take turns, or under a tight limit one's message would replace another's before its delivery. */
+  readonly inTurn: LimitFunction;
+}
 
 interface Worker {
   readonly selects: (message: Published) => boolean;
@@ -18,7 +28,7 @@ interface Worker {
 
 export function probesOf(
   { publisher, ledger }: Pick<Context, 'publisher' | 'ledger'>,
-  inARow: number,
+  { inARow, inTurn }: Probing,
   { selects, hasGot, ignoreNext }: Worker,
 ): Probe[] {
   const examples = new Map(ledger.messages.map((each) => [each.subject, each]));
@@ -30,7 +40,11 @@ export function probesOf(
   const probeOf = (publish: () => Promise<Published>): Probe => ({
     what: 'new message',
     send: async () => {
-      const message = await publish();
+      const sending = inTurn(publish);
+      const untilDelivered = (sent: Published): Promise<boolean> =>
+        poll(FOR_THE_DELIVERY, () => sent.seq === null || hasGot(sent));
+      void inTurn(() => sending.then(untilDelivered, () => false));
+      const message = await sending;
       return message.seq === null ? null : () => hasGot(message);
     },
   });
