@@ -45,7 +45,7 @@ export function addConnectionFlags(
 ): Command {
   return command
     .optionsGroup('Connection, as in natscli:')
-    .option(...server)
+    .option(server[0], server[1])
     .option('--context <name>', 'a natscli context, or the file of one (NATS_CONTEXT)')
     .option('--no-context', 'ignore the selected context')
     .option('--creds <location>', 'a credentials file, file://, env:// or data: (NATS_CREDS)')

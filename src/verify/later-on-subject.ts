@@ -48,7 +48,7 @@ export class LaterOnSubject {
     const waiting = this.#waiting.get(hash);
     if (waiting === undefined) return;
     const { seqs, laters } = waiting;
-    for (let at = 0; at < laters.length; at++) laters[at]!++;
+    for (const at of laters.keys()) laters[at]!++;
     // The oldest sequences have the highest counts.
     while (laters.length > 0 && laters[0]! >= this.#limit) {
       this.#explained(seqs.shift()!);

@@ -203,7 +203,7 @@ export function readWrite(
       body,
       parts.filter((part) => part.length > 0),
     );
-    unchecked.push(() => readCut(view, entryAt, ...parts));
+    unchecked.push(() => readCut(view, entryAt, parts[0], parts[1]));
   }
   if (chained(body, BigInt(head.number), hasher) !== view.getBigUint64(8, true)) return null;
   const vote = new TextDecoder().decode(

@@ -57,7 +57,8 @@ export class Campaigning {
     const isNewer = vote === null && role === 'follower' && message.term === term;
     if (!isNewer || this.#refused.get(node.slot) === term) return;
     this.#refused.set(node.slot, term);
-    this.#campaignAfter(this.#prng.between('refused', ...this.#after.refused), node, term);
+    const [from, to] = this.#after.refused;
+    this.#campaignAfter(this.#prng.between('refused', from, to), node, term);
   }
 
   /** A member that heard a leader by then, or met a later term, does not obey the order. */

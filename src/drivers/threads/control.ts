@@ -93,7 +93,7 @@ export class ControlledWorker<T extends object> {
     const abandon = (): void => giveUp(this.#gone(method));
     this.#abandon.add(abandon);
     try {
-      // eslint-disable-next-line lockstep/no-unbounded-spread -- the parameters of one method
+      // oxlint-disable-next-line lockstep/no-unbounded-spread -- the parameters of one method
       const call = remote[method]!(...sent) as Promise<Reply<Calls<T>[K]['value']>>;
       const reply = await Promise.race([call, unanswered]);
       if (reply.ok) return reply.value;

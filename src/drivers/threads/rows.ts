@@ -57,6 +57,7 @@ function appendRow(append: AppendRequest, pack: Pack): AppendRow {
   const { from, to, term, commit, released, prevIndex, prevTerm } = append;
   const row: AppendRow = ['append', from, to, term, commit, released, prevIndex, prevTerm];
   for (const entry of append.entries) {
+    // oxlint-disable-next-line lockstep/no-unbounded-spread -- a tuple
     row.push(entry.term, entry.index, entry.kind, entry.count, ...pack(entry.bytes));
   }
   return row;

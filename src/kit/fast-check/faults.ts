@@ -13,7 +13,10 @@ import { InOrder, inOrder } from './in-order.js';
 const parts = fc.record({
   member: inOrder('leader', 'follower', 'follower:lagging', 'follower:ahead', 'any', 'r1'),
   links: inOrder(
-    ...(['isolate:leader', 'isolate:follower', 'from:any', 'to:follower'] as const),
+    'isolate:leader',
+    'isolate:follower',
+    'from:any',
+    'to:follower',
     'minority:with-leader',
   ),
   isEverywhere: inOrder(false, true),

@@ -25,7 +25,7 @@ export type Timed<O extends Limits> = Omit<O, 'isOver'> & {
 
 declare module 'vitest' {
   // The shape of vitest's own declaration, which it is merged with.
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any, @typescript-eslint/no-unused-vars
+  // oxlint-disable-next-line typescript/no-explicit-any
   interface Matchers<T = any> {
     /** The reads, writes, deletes and compare-and-sets of each key are linearizable. */
     toBeLinearizable: (options?: Timed<RegisterOptions>) => undefined;

@@ -37,7 +37,7 @@ type MatcherReturn<T> = T extends Cluster ? Promise<void> : undefined;
 
 declare module 'vitest' {
   // The shape of vitest's own declaration, which it is merged with.
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any
+  // oxlint-disable-next-line typescript/no-explicit-any
   interface Matchers<T = any> {
     /** The verdict is `held`: nothing lost, no stall, and everything that was required happened. */
     toHaveHeld: () => MatcherReturn<T>;

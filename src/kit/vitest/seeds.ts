@@ -98,7 +98,7 @@ export function seeded<T extends object>(test: T, asked: Asked): T {
         if (LISTED.includes(name)) {
           return (...cases: unknown[]) => {
             const register = word(name)(...cases) as Register;
-            // eslint-disable-next-line lockstep/no-unbounded-spread -- the arguments of one test
+            // oxlint-disable-next-line lockstep/no-unbounded-spread -- the arguments of one test
             return (...words: unknown[]) => each(words, asked, (all) => register(...all));
           };
         }

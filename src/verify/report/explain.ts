@@ -15,5 +15,6 @@ export function explainInLine<Text extends string | null>(
     described = describe();
     return [];
   });
-  return described === undefined ? frame(fallback.join('; ')) : described;
+  if (described !== undefined) return described;
+  return frame(fallback.join('; '));
 }

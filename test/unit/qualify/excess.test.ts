@@ -89,7 +89,7 @@ function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0):
     sightings: new Map([['n1', seen]]),
     readMs: END_MS,
   });
-  return [...excess, ...oversized(ledger.messages, periods)].flatMap(({ parts = [] }) => parts);
+  return [...excess, ...oversized(ledger.messages, periods)].flatMap(({ parts }) => parts);
 }
 
 it('a store that applies its drawn limits passes', () => {

@@ -1,5 +1,5 @@
 /** Creates the consumer, and opens a subscription to it in the drawn style. */
-/* eslint-disable @typescript-eslint/no-deprecated -- services still use push consumers */
+/* oxlint-disable typescript/no-deprecated -- services still use push consumers */
 import {
   AckPolicy,
   ConsumerDebugEvents,
