@@ -179,7 +179,8 @@ export function attempt<T>(step: () => T): T | null {
 
 /** The answer to a call that crosses threads: a value or an error, never a rejection. */
 export type Reply<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ErrorData };
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: ErrorData };
 
 /**
  * Asserts what the code itself guarantees. A failure is always a bug in lockstep, never an error of

@@ -51,7 +51,12 @@ export interface Rules {
 
 export interface Assessment {
   readonly result:
-    'worse' | 'better' | 'fails on both' | 'holds on both' | 'no worse' | 'undecided';
+    | 'worse'
+    | 'better'
+    | 'fails on both'
+    | 'holds on both'
+    | 'no worse'
+    | 'undecided';
   /** The symptom that speaks most against the new version; null: none does. */
   readonly suspect: string | null;
   /** The seeds of the pairs to run next. Empty: the result is final. */

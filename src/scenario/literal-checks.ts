@@ -30,7 +30,8 @@ export type WordsAt<Key extends string, Word extends string> = Partial<Record<Ke
 
 /** `Given`, unless it is one of the `Wrong` words. The error then lists `Allowed`. */
 export type Spelt<Given, Wrong, Allowed> =
-  Allowed | ([Wrong] extends [never] ? Given : Exclude<Given, Wrong>);
+  | Allowed
+  | ([Wrong] extends [never] ? Given : Exclude<Given, Wrong>);
 
 /** The keys of `T` that certainly have a value. */
 type GivenKeys<T> = { [K in keyof T]-?: undefined extends T[K] ? never : K }[keyof T];

@@ -12,7 +12,12 @@ import type { StateFacts } from './stream-facts.js';
 export type Depth = 'state' | 'sample' | 'full';
 
 export type VerifyResultKind =
-  'identical' | 'no difference seen' | 'explained' | 'different' | 'inconclusive' | 'behind';
+  | 'identical'
+  | 'no difference seen'
+  | 'explained'
+  | 'different'
+  | 'inconclusive'
+  | 'behind';
 
 /** How far the mirror is from its origin's end. The mirror's own report is never used for this. */
 export type BacklogStatus =

@@ -6,10 +6,16 @@ import type { MirrorEvent, OriginIdentity } from './types.js';
 
 /** Why a proposal was refused. `mismatch` is of the direct path only: there the store judges. */
 export type ProposalRefusal =
-  'notLeader' | 'staleTerm' | 'transferring' | 'overrun' | 'writeFailed' | 'mismatch';
+  | 'notLeader'
+  | 'staleTerm'
+  | 'transferring'
+  | 'overrun'
+  | 'writeFailed'
+  | 'mismatch';
 
 export type ProposalResult =
-  { readonly accepted: true } | { readonly accepted: false; readonly code: ProposalRefusal };
+  | { readonly accepted: true }
+  | { readonly accepted: false; readonly code: ProposalRefusal };
 
 export interface ProposalBatch {
   readonly count: number;

@@ -6,7 +6,8 @@ import type { ReplicaEvent } from '../../core/replica/types.js';
 
 /** The kinds of events that a running cluster emits. */
 export type ClusterEventKind =
-  Exclude<ClusterEvent['kind'], 'replica' | 'due'> | ReplicaEvent['kind'];
+  | Exclude<ClusterEvent['kind'], 'replica' | 'due'>
+  | ReplicaEvent['kind'];
 
 const KINDS = Object.keys({
   role: true,

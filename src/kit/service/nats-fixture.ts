@@ -213,7 +213,8 @@ export class NatsFixture implements AsyncDisposable {
    */
   stream<const C extends StreamConfig, V = never, Word extends Lowercase<string> = never>(
     config:
-      (C & (CheckedStreamConfig<C, Word> | GenericStreamConfig<V> | StreamWords<Word>)) | string,
+      | (C & (CheckedStreamConfig<C, Word> | GenericStreamConfig<V> | StreamWords<Word>))
+      | string,
   ): Promise<Stream>;
   async stream(config: StreamConfig | string): Promise<Stream> {
     const name: unknown = typeof config === 'string' ? config : config.name;

@@ -46,7 +46,12 @@ import type {
 
 /** The counts that an origin keeps of its faults. */
 type OriginCount =
-  'refused' | 'lost' | 'repeated' | 'spoiltAnswers' | 'spoiltDeliveries' | 'lateAnswers';
+  | 'refused'
+  | 'lost'
+  | 'repeated'
+  | 'spoiltAnswers'
+  | 'spoiltDeliveries'
+  | 'lateAnswers';
 
 export interface KindFacts {
   /** `leader`: a member, but only while it leads. `meta`: the leader of all of JetStream. */

@@ -46,7 +46,8 @@ export type OriginRange = SeqRange | { readonly next: number };
 
 /** How often something fails: a number of times, or by chance for a while. */
 export type Dose =
-  { readonly times: number } | { readonly perMillion: number; readonly forMs: number };
+  | { readonly times: number }
+  | { readonly perMillion: number; readonly forMs: number };
 
 /** A fault's addition to the usual conditions of links. Chances are per million messages. */
 export interface LinkTrouble {

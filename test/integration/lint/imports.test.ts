@@ -38,7 +38,7 @@ const REFUSED: readonly (readonly [...Import, rule: string])[] = [
   ['src/kit/service', 'value', 'vitest', 'owned-package'],
   ['src/cli', 'value', 'src/kit/vitest/', 'optional-peer'],
   ['workers', 'value', 'src/cli/', 'library-without-commands'],
-  ['src/cli', 'value', 'prettier', 'not-installed-for-users'],
+  ['src/cli', 'value', 'oxfmt', 'not-installed-for-users'],
   ['src/cli', 'value', 'unknown-package', 'not-installed-for-users'],
   ['src/cli', 'value', 'test/', 'not-installed-for-users'],
   ['test', 'value', 'workers/', 'workers-by-url-only'],

@@ -372,12 +372,10 @@ function setUpsIn(
   const numbers = handlers.filter(needsAny).flatMap(({ all, typical }, place) => {
     const first = all.find(({ own }) => own.length > 0)!;
     const opener = all.find(({ own }) => own.some(({ previous }) => previous === null));
-    return (
-      [opener ?? [], first.own.length > typical.own.length ? first : []]
-        .flat()
-        // A message from another service has no number in the test. The first one takes that of its cause.
-        .flatMap(({ step }) => numberOf(step) ?? (place === 0 ? causeOf(step) || 1 : []))
-    );
+    return [opener ?? [], first.own.length > typical.own.length ? first : []]
+      .flat()
+      // A message from another service has no number in the test. The first one takes that of its cause.
+      .flatMap(({ step }) => numberOf(step) ?? (place === 0 ? causeOf(step) || 1 : []));
   });
   return [...new Set(numbers)];
 }

@@ -47,7 +47,14 @@ interface Facts {
   readonly withholds?: ExchangePart;
   /** `leader`: the point's stream is its target. After the last four, a service has to work again. */
   readonly hits:
-    'process' | 'reply' | 'publish' | 'exchange' | 'leader' | 'dependency' | 'network' | 'server';
+    | 'process'
+    | 'reply'
+    | 'publish'
+    | 'exchange'
+    | 'leader'
+    | 'dependency'
+    | 'network'
+    | 'server';
   /** True: it breaks the connections of a process that goes on running, though it is no outage. */
   readonly disconnects?: true;
   readonly points: PointFinder;

@@ -106,37 +106,34 @@ onServers('streams on servers', () => {
     expect(code).toBe(1);
   });
 
-  it.concurrent(
-    'a sweep shrinks a loss to its stream and fault, and keeps the evidence',
-    async () => {
-      const streams = [...ONE, { config: { name: 'OTHER' } }];
-      const faults = [
-        { reload: 'r1', at: '1ms' },
-        { truncate: 'r1', stream: 'S', at: '1s', restartAfter: '10ms' },
-      ];
-      const scenario = scenarioOf({ streams, faults });
-      const { code, json, dir } = await command([
-        'sweep',
-        scenario,
-        '--on',
-        'nats',
-        '--seeds',
-        '1',
-        '--shrink',
-      ]);
-      const shrunk = { failed: 5, repeats: 5, isMinimal: true };
-      const smallest = { streams: [{ name: 'S' }], faults: [{ kind: 'truncate' }] };
-      const { findings } = json as StreamsSweepSummary;
-      expect(findings).toMatchObject([{ symptom: 'lost', shrunk, run: smallest }]);
-      expect(code).toBe(1);
-      const name = 'lost-stream-1-replica-1';
-      const read = (file: string): string => readFileSync(join(dir, file), 'utf8');
-      expect(read(`replay-${name}.yaml`)).toMatch(/^# violated on nats-server \d/);
-      expect(read(`log-${name}-n1.txt`)).toContain('Starting nats-server');
-      expect(read(`log-${name}-n1-config.txt`)).toContain('password: "***"');
-      expect(read('junit.xml')).toContain('failures="1"');
-    },
-  );
+  it.concurrent('a sweep shrinks a loss to its stream and fault, and keeps the evidence', async () => {
+    const streams = [...ONE, { config: { name: 'OTHER' } }];
+    const faults = [
+      { reload: 'r1', at: '1ms' },
+      { truncate: 'r1', stream: 'S', at: '1s', restartAfter: '10ms' },
+    ];
+    const scenario = scenarioOf({ streams, faults });
+    const { code, json, dir } = await command([
+      'sweep',
+      scenario,
+      '--on',
+      'nats',
+      '--seeds',
+      '1',
+      '--shrink',
+    ]);
+    const shrunk = { failed: 5, repeats: 5, isMinimal: true };
+    const smallest = { streams: [{ name: 'S' }], faults: [{ kind: 'truncate' }] };
+    const { findings } = json as StreamsSweepSummary;
+    expect(findings).toMatchObject([{ symptom: 'lost', shrunk, run: smallest }]);
+    expect(code).toBe(1);
+    const name = 'lost-stream-1-replica-1';
+    const read = (file: string): string => readFileSync(join(dir, file), 'utf8');
+    expect(read(`replay-${name}.yaml`)).toMatch(/^# violated on nats-server \d/);
+    expect(read(`log-${name}-n1.txt`)).toContain('Starting nats-server');
+    expect(read(`log-${name}-n1-config.txt`)).toContain('password: "***"');
+    expect(read('junit.xml')).toContain('failures="1"');
+  });
 
   it.skipIf(lacksVersions).concurrent(
     'a rolling upgrade restarts each server with the new binary',
@@ -185,27 +182,24 @@ onServers('streams on servers', () => {
     if (mirror!.verdict === 'held') expect(mirror!.removedByLimits).toBeGreaterThan(0);
   });
 
-  it.concurrent(
-    'a stream that takes only small messages after a restart is unavailable',
-    async () => {
-      const smaller = wrapped(
-        `mkdir "$2.started" 2>/dev/null || echo 'max_payload: 2KB' >> "$2"; exec "$server" "$@"`,
-      );
-      const scenario = scenarioOf({
-        streams: [{ config: { name: 'S' }, publish: { size: [16, '4KiB'], rate: 100 } }],
-        faults: [{ stop: 'r1', at: '1s', restartAfter: '1ms' }],
-        expect: { stallAtMost: '5s' },
-      });
-      const { json, dir } = await run(scenario, '--nats-server', smaller);
-      const reasons = [expect.stringContaining('a message of 4,096 bytes')];
-      expect(json).toMatchObject({
-        verdict: 'stalled',
-        streams: [{ symptom: 'unavailable', reasons }],
-      });
-      const stacks = readdirSync(dir).find((name) => name.endsWith('-n1-stacks.txt'));
-      expect(readFileSync(join(dir, stacks!), 'utf8')).toMatch(/^goroutine \d+/);
-    },
-  );
+  it.concurrent('a stream that takes only small messages after a restart is unavailable', async () => {
+    const smaller = wrapped(
+      `mkdir "$2.started" 2>/dev/null || echo 'max_payload: 2KB' >> "$2"; exec "$server" "$@"`,
+    );
+    const scenario = scenarioOf({
+      streams: [{ config: { name: 'S' }, publish: { size: [16, '4KiB'], rate: 100 } }],
+      faults: [{ stop: 'r1', at: '1s', restartAfter: '1ms' }],
+      expect: { stallAtMost: '5s' },
+    });
+    const { json, dir } = await run(scenario, '--nats-server', smaller);
+    const reasons = [expect.stringContaining('a message of 4,096 bytes')];
+    expect(json).toMatchObject({
+      verdict: 'stalled',
+      streams: [{ symptom: 'unavailable', reasons }],
+    });
+    const stacks = readdirSync(dir).find((name) => name.endsWith('-n1-stacks.txt'));
+    expect(readFileSync(join(dir, stacks!), 'utf8')).toMatch(/^goroutine \d+/);
+  });
 
   it.concurrent('a fault meets only the streams that have a copy on its server', async () => {
     const faults = ['r1', 'r2', 'r3'].map((reload) => ({ reload, stream: 'S', at: '1ms' }));
@@ -279,21 +273,18 @@ onServers('streams on servers', () => {
     expect(code).toBe(2);
   });
 
-  it.concurrent(
-    'a run fills blocks, names what it did not test, and writes the report of its events',
-    async () => {
-      const faults = [{ stop: 'r1', at: '1ms' }];
-      const { code, dir, json, stdout } = await run(scenarioOf({ fillBlocks: 2, faults }));
-      const { blocks, notTested } = json as StreamsSummary;
-      const line = `not tested: ${notTested.join('; ')}`;
-      expect([blocks, stdout.trimEnd().split('\n').at(-1)]).toEqual([{ S: 2 }, line]);
-      expect(readFileSync(join(dir, 'junit.xml'), 'utf8')).toContain(line);
-      const page = readFileSync(join(dir, 'report.html'), 'utf8');
-      expect([code, page]).toEqual([0, expect.stringContaining('"kind":"stop","slot":"n1"')]);
-      expect(page).toContain(line);
-      expect((await lockstep(['report', dir, '--out', '-'])).stdout).toBe(page);
-    },
-  );
+  it.concurrent('a run fills blocks, names what it did not test, and writes the report of its events', async () => {
+    const faults = [{ stop: 'r1', at: '1ms' }];
+    const { code, dir, json, stdout } = await run(scenarioOf({ fillBlocks: 2, faults }));
+    const { blocks, notTested } = json as StreamsSummary;
+    const line = `not tested: ${notTested.join('; ')}`;
+    expect([blocks, stdout.trimEnd().split('\n').at(-1)]).toEqual([{ S: 2 }, line]);
+    expect(readFileSync(join(dir, 'junit.xml'), 'utf8')).toContain(line);
+    const page = readFileSync(join(dir, 'report.html'), 'utf8');
+    expect([code, page]).toEqual([0, expect.stringContaining('"kind":"stop","slot":"n1"')]);
+    expect(page).toContain(line);
+    expect((await lockstep(['report', dir, '--out', '-'])).stdout).toBe(page);
+  });
 
   it.concurrent.each([
     [{ streams: [{ config: { name: 'S', max_mgs: 5 } }] }, /streams\[0\]: nats-server .*max_mgs/],
@@ -303,24 +294,21 @@ onServers('streams on servers', () => {
     expect([code, stderr.trimEnd().split('\n')]).toEqual([64, [expect.stringMatching(reason)]]);
   });
 
-  it.concurrent(
-    "a server's configuration applies, apart from its users and its ports",
-    async () => {
-      const lines = [
-        'max_payload: 5000',
-        'authorization { user: a, password: b }',
-        'websocket { port: 1 }',
-        'jetstream { limits { max_request_batch: 50 } }',
-      ];
-      const streams = [
-        { config: { name: 'S' }, publish: { size: [16, 8_000] }, consumers: ['books'] },
-      ];
-      const { json } = await run(scenarioOf({ streams }), '--config', fileOf(lines.join('\n')));
-      const [stream] = (json as StreamsSummary).streams;
-      const reasons = [expect.stringContaining('no message of 8,000 bytes')];
-      expect(stream).toMatchObject({ verdict: 'inconclusive', reasons });
-      const refused = await run(scenarioOf({}), '--quiet', '--config', fileOf('max_paylod: 100'));
-      expect([refused.code, refused.stderr]).toEqual([64, expect.stringContaining('max_paylod')]);
-    },
-  );
+  it.concurrent("a server's configuration applies, apart from its users and its ports", async () => {
+    const lines = [
+      'max_payload: 5000',
+      'authorization { user: a, password: b }',
+      'websocket { port: 1 }',
+      'jetstream { limits { max_request_batch: 50 } }',
+    ];
+    const streams = [
+      { config: { name: 'S' }, publish: { size: [16, 8_000] }, consumers: ['books'] },
+    ];
+    const { json } = await run(scenarioOf({ streams }), '--config', fileOf(lines.join('\n')));
+    const [stream] = (json as StreamsSummary).streams;
+    const reasons = [expect.stringContaining('no message of 8,000 bytes')];
+    expect(stream).toMatchObject({ verdict: 'inconclusive', reasons });
+    const refused = await run(scenarioOf({}), '--quiet', '--config', fileOf('max_paylod: 100'));
+    expect([refused.code, refused.stderr]).toEqual([64, expect.stringContaining('max_paylod')]);
+  });
 });

@@ -64,13 +64,14 @@ describe('vitest: missing awaits', () => {
     errors.keep({ task, onTestFinished });
     void cluster.caughtUp();
   });
-  test.fails(
-    'fails the test: a matcher, although it holds',
-    ({ cluster, task, onTestFinished }) => {
-      errors.keep({ task, onTestFinished });
-      void expect(cluster).toHaveHeld();
-    },
-  );
+  test.fails('fails the test: a matcher, although it holds', ({
+    cluster,
+    task,
+    onTestFinished,
+  }) => {
+    errors.keep({ task, onTestFinished });
+    void expect(cluster).toHaveHeld();
+  });
   it('each error names the call that was not awaited', () => {
     expect(errors.texts).toEqual([
       [expect.stringMatching(/^caughtUp .*: await it \(test "fails the test: a wait"\)$/)],
