@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { attempt } from '../../base/errors.js';
+import { attempt, ruleError } from '../../base/errors.js';
 import { poll } from '../../io/waits.js';
 import { isRunnable, listProcesses, type Marks, type ProcessEntry } from './process-table.js';
 
@@ -14,6 +14,7 @@ const ENDING = { withinMs: 5_000, everyMs: 5 };
 const DRAIN_EVERY_MS = 25;
 /** A tree that still grows after this many rounds has members that signals do not stop. */
 const ROUNDS_MAX = 20;
+const VARIABLE = /^LOCKSTEP_TREE_[\da-f]{32}$/;
 
 export class ProcessTree {
   readonly marks: Marks;
@@ -34,6 +35,19 @@ export class ProcessTree {
     // Each tree has its own variable, so that a tree inside another one belongs to both.
     const variable = `LOCKSTEP_TREE_${randomUUID().replaceAll('-', '')}`;
     return new ProcessTree({ variable, log: realpathSync(log), since: process.pid }, list);
+  }
+
+  /**
+   * The tree that a killed lockstep has left. Errors: usage, because an empty variable and the groups
+   * 0 and 1 would select processes of others.
+   */
+  static left([variable = '', log = '', group]: readonly string[]): ProcessTree {
+    const id = Number(group);
+    if (!VARIABLE.test(variable) || !Number.isInteger(id) || id <= 1)
+      throw ruleError('reaper', 'only lockstep starts it, for a program of its own');
+    const tree = new ProcessTree({ variable, log });
+    tree.group = id;
+    return tree;
   }
 
   /** Whether a known member uses a processor, or waits for one. */

@@ -160,3 +160,15 @@ it('process tree: a stranger that has the id of a former member is none', () => 
     1, 1, 0,
   ]);
 });
+
+const variable = `LOCKSTEP_TREE_${'0'.repeat(32)}`;
+
+it.each([
+  [[]],
+  [['', '', '99']],
+  [['PATH', '', '99']],
+  [[variable, '', '1']],
+  [[variable, '', '']],
+])('process tree: the reaper takes no tree from %j', (args) => {
+  expect(() => ProcessTree.left(args)).toThrow('only lockstep starts it');
+});
