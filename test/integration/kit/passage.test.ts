@@ -95,12 +95,12 @@ it('a request that follows a frame without a response is lost with that frame', 
 });
 
 it.each([
-  [true, 'end'],
-  [false, 'error'],
-])('a lost response with endsOrderly: %s reaches the service as %s', async (endsOrderly, event) => {
+  ['close', 'end'],
+  ['reset', 'error'],
+] as const)('a %s for a lost response reaches the service as %s', async (ending, event) => {
   const exchanges = new Exchanges();
   exchanges.intercept = (exchange, part) => {
-    exchange.endsOrderly = endsOrderly;
+    exchange.ending = ending;
     return part === 'request';
   };
   const process = new ClientProcess(() => undefined);

@@ -27,10 +27,8 @@ export interface Exchange {
   label: string | null;
   /** Its place among the exchanges of that message, from 1. */
   nth: number;
-  /** The fault that withholds it closes the connection in an orderly way, and does not reset it. */
-  endsOrderly?: boolean;
-  /** That fault leaves the connection open, and nothing more passes it. */
-  hangs?: boolean;
+  /** What the fault that withholds it does to the connection. Nothing more passes one that hangs. Default: `reset`. */
+  ending?: 'reset' | 'close' | 'hang';
   /** What a fault has withheld, and when; null: nothing. */
   lost: { readonly part: ExchangePart; readonly atMs: number } | null;
 }

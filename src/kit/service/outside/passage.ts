@@ -135,8 +135,8 @@ export class Passage {
     if (last.lost !== null) return false;
     if (this.#caller!.exchanges.pass(last, part, timestamp())) return true;
     const cut = (): void => {
-      if (last.hangs === true || this.#isClosing || this.#near.destroyed) return;
-      if (last.endsOrderly === true) this.close();
+      if (last.ending === 'hang' || this.#isClosing || this.#near.destroyed) return;
+      if (last.ending === 'close') this.close();
       else this.#reset();
     };
     // The first piece may need no response, as the answer to a ping. The real request then follows it.

@@ -45,7 +45,7 @@ export function outageMsOf({ outageFor = OUTAGE }: ArmOptions): number {
  * @internal
  */
 export function breakExchange({ service, exchange, point, parts }: Injection): Promise<Observed> {
-  exchange!.endsOrderly = point.orderly === true;
+  exchange!.ending = point.orderly === true ? 'close' : 'reset';
   const injection = {
     fault: 'disconnect',
     on: service.name,
@@ -61,7 +61,7 @@ export function breakExchange({ service, exchange, point, parts }: Injection): P
  * @internal
  */
 export async function killUnderWay(on: Injection): Promise<Ending> {
-  on.exchange!.hangs = true;
+  on.exchange!.ending = 'hang';
   await passes(UNDER_WAY_MS, on.parts.signal);
   return await endProcess('SIGKILL', on);
 }
