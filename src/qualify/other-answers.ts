@@ -1,5 +1,6 @@
 /** Compares the answers through another server with those of the run's own connection, which the readings check. */
 import { isDeepStrictEqual } from 'node:util';
+import { toErrorData } from '../base/errors.js';
 import { numberOf, objectOf } from '../base/json.js';
 import { grouped } from '../base/text.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -10,26 +11,33 @@ type Admin = Pick<JetStreamAdmin, 'streamInfo' | 'messageAt'>;
 
 export interface OtherAnswer {
   readonly text: string;
-  /** Whether it gave a message that is not stored there, which no later answer makes up for. */
-  readonly isWrongMessage: boolean;
+  /** No later answer makes up for a message that is not stored there. */
+  readonly kind: 'failure' | 'difference' | 'wrongMessage';
 }
 
-/** Null: no answer differs. Errors: timeout, originRefused. */
-export async function otherAnswer(
-  name: string,
-  own: Admin,
-  other: Admin,
-): Promise<OtherAnswer | null> {
+/** Null: no answer differs. */
+export function otherAnswer(name: string, own: Admin, other: Admin): Promise<OtherAnswer | null> {
+  return differenceOf(name, own, other).catch((error: unknown) => ({
+    text: toErrorData(error).message,
+    kind: 'failure',
+  }));
+}
+
+/** Errors: timeout, originRefused. */
+async function differenceOf(name: string, own: Admin, other: Admin): Promise<OtherAnswer | null> {
   const stateBy = async (admin: Admin): Promise<Record<'first' | 'last' | 'messages', number>> => {
     const { first_seq, last_seq, messages } = objectOf((await admin.streamInfo(name))['state']);
     return { first: numberOf(first_seq), last: numberOf(last_seq), messages: numberOf(messages) };
   };
-  const differs = (text: string): OtherAnswer => ({ text, isWrongMessage: false });
+  const differs = (text: string): OtherAnswer => ({ text, kind: 'difference' });
   const [before, state, after] = [await stateBy(own), await stateBy(other), await stateBy(own)];
   if (state.last < before.last || state.last > after.last)
     return differs(`its info ends at ${grouped(state.last)}, not at ${grouped(after.last)}`);
-  if (isDeepStrictEqual(before, after) && state.messages !== after.messages)
-    return differs(`its info counts ${grouped(state.messages)} of ${grouped(after.messages)}`);
+  // Without a new message, the count can only fall.
+  const counts = [before, state, after].map(({ messages }) => messages);
+  const hasRisen = state.messages > before.messages || after.messages > state.messages;
+  if (before.last === after.last && hasRisen)
+    return differs(`three infos in a row count ${counts.map(grouped).join(', then ')}`);
   for (const seq of sampleOf(after.first, after.last)) {
     const stored = await own.messageAt(name, seq);
     const given = await other.messageAt(name, seq);
@@ -38,7 +46,7 @@ export async function otherAnswer(
     if (given !== null)
       return {
         text: `${get} ${stored === null ? 'a removed' : 'another'} message`,
-        isWrongMessage: true,
+        kind: 'wrongMessage',
       };
     // It may have been removed between the two gets.
     if ((await own.messageAt(name, seq)) !== null) return differs(`${get} no message`);

@@ -4,7 +4,7 @@
  */
 import pLimit from 'p-limit';
 import { getOrInsert } from '../base/collections.js';
-import { LockstepError, toErrorData } from '../base/errors.js';
+import { LockstepError } from '../base/errors.js';
 import { objectOf } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { passes } from '../io/waits.js';
@@ -20,6 +20,7 @@ import { Room } from './room.js';
 import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
 import { shareOf, THOUSANDTHS, type Obstacle } from './symptoms.js';
+import { CALM_WORK, UNCONFIRMED } from './untested.js';
 import { FINAL_AFTER_MS, type TestedConsumer } from './workloads/consumer.js';
 import type { WorkloadName } from './workloads/list.js';
 import { recorded } from './workloads/load.js';
@@ -41,6 +42,8 @@ const STEPS_IN_A_ROW = 50;
 const AFTER_FAILED_STEP = 4;
 /** Messages in a row for a waiting pull. A consumer that misses one in 5 gets them once in 800 attempts. */
 const WAKE_UPS = 30;
+/** Rounds of right answers in a row, which a server has to give once it has failed one. */
+const ROUNDS_AFTER_FAILURE = 20;
 
 export class Recovery {
   readonly #stream: TestedStream;
@@ -185,15 +188,18 @@ export class Recovery {
 
   /** Waits until each server gives the answers of the run's own connection, which the readings check. */
   answers({ clients }: Entrances): Promise<Obstacle | null> {
+    const { name, untested } = this.#stream;
+    const failed = new Set<string>();
     const attempt = async (): Promise<Obstacle | null> => {
       for (const [server, other] of clients) {
-        const wrong = await otherAnswer(this.#stream.name, this.#options.admin, other).catch(
-          (error: unknown) => ({ text: toErrorData(error).message, isWrongMessage: false }),
-        );
-        if (wrong !== null) {
+        for (let left = failed.has(server) ? ROUNDS_AFTER_FAILURE : 1; left > 0; left--) {
+          const wrong = await otherAnswer(name, this.#options.admin, other);
+          if (wrong === null) continue;
           const text = `it answers differently through ${server} (${wrong.text})`;
-          if (wrong.isWrongMessage)
+          if (wrong.kind === 'wrongMessage')
             return { symptom: 'changed', amount: 1, parts: ['answers'], isFinal: true, text };
+          failed.add(server);
+          untested.push(wrong.kind === 'failure' ? CALM_WORK : UNCONFIRMED);
           return await this.#watch.unavailable(text, { parts: ['answers'], amount: THOUSANDTHS });
         }
         clients.delete(server);

@@ -1,6 +1,6 @@
 /**
  * Checks the info of a stream that changes while it is read. Its content then refutes no small error,
- * but between two equal infos its server has to report the same.
+ * but between two equal infos its server has to report the same, and so has an info between two equal reports.
  */
 import { grouped } from '../base/text.js';
 import type { Obstacle } from './symptoms.js';
@@ -26,18 +26,35 @@ export function areEqual(one: Counts, other: Counts): boolean {
   return FIELDS.every(([field]) => one[field] === other[field]);
 }
 
+/** A report of the server, and the infos that have followed it. */
+interface Begun {
+  readonly own: Counts;
+  readonly infos: readonly Counts[];
+}
+
 /** Null: the stream never stood still for that long. */
-export async function stillInfoFlaws(server: string, ask: Reporters): Promise<Obstacle[] | null> {
+export async function stillInfoFlaws(
+  server: string,
+  ask: Reporters,
+  begun: Begun,
+): Promise<Obstacle[] | null> {
+  let { own: earlier, infos } = begun;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const [told, own, later] = [await ask.info(), await ask.own(), await ask.info()];
-    if (told === null || own === null || later === null) return null;
-    if (!areEqual(told, later)) continue;
-    return FIELDS.filter(([field]) => told[field] !== own[field]).map(([field, part]) => ({
-      symptom: 'misreported',
-      amount: Math.abs(told[field] - own[field]),
-      parts: [part],
-      text: `${server} reports ${grouped(told[field])} in the stream's info, and ${grouped(own[field])} in /jsz (${part})`,
-    }));
+    const [own, later] = [await ask.own(), await ask.info()];
+    if (own === null || later === null) return null;
+    if (areEqual(earlier, own))
+      return flawsOf(server, infos.find((each) => !areEqual(each, own)) ?? own, own);
+    if (areEqual(infos.at(-1)!, later)) return flawsOf(server, later, own);
+    [earlier, infos] = [own, [later]];
   }
   return null;
+}
+
+function flawsOf(server: string, told: Counts, own: Counts): Obstacle[] {
+  return FIELDS.filter(([field]) => told[field] !== own[field]).map(([field, part]) => ({
+    symptom: 'misreported',
+    amount: Math.abs(told[field] - own[field]),
+    parts: [part],
+    text: `${server} reports ${grouped(told[field])} in the stream's info, and ${grouped(own[field])} in /jsz (${part})`,
+  }));
 }

@@ -271,7 +271,8 @@ export class StreamCopies {
       info: () => this.#infoFrom(server),
       own: () => monitor.currentCopyOn(server, name),
     };
-    const infoFlaws = areEqual(told, later) ? [] : await stillInfoFlaws(server, ask);
+    const begun = { own: before, infos: [told, later] };
+    const infoFlaws = areEqual(told, later) ? [] : await stillInfoFlaws(server, ask, begun);
     return { ...copy, toClients: { before: told, after: later, bytes: told.bytes }, infoFlaws };
   }
 

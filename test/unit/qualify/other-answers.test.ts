@@ -21,18 +21,20 @@ function adminOf(get: Get, changes: object = {}): never {
 const none: Get = () => null;
 const inTheMiddle: Get = (seq) => storedAt(seq, seq > 60 && seq < 70 ? 'cut' : undefined);
 
-it.each<[string, Get, Get, object, boolean | null]>([
+it.each<[string, Get, Get, object, string | null]>([
   ['the same', storedAt, storedAt, {}, null],
-  ['a removed message', none, storedAt, {}, true],
-  ['no message', storedAt, none, {}, false],
-  ['a last sequence that is too low', storedAt, storedAt, { last_seq: 99 }, false],
-  ['one that is too high', storedAt, storedAt, { last_seq: 101 }, false],
-  ['another count', storedAt, storedAt, { messages: 0 }, false],
-  ['the neighbour', storedAt, (seq) => storedAt(seq - 1), {}, true],
-  ['other payloads in the middle', storedAt, inTheMiddle, {}, true],
-])('another server gives %s', async (_, own, other, changes, isWrongMessage) => {
+  ['a removed message', none, storedAt, {}, 'wrongMessage'],
+  ['no message', storedAt, none, {}, 'difference'],
+  ['a last sequence that is too low', storedAt, storedAt, { last_seq: 99 }, 'difference'],
+  ['one that is too high', storedAt, storedAt, { last_seq: 101 }, 'difference'],
+  ['another count', storedAt, storedAt, { messages: 0 }, 'difference'],
+  ['a count that is too high', storedAt, storedAt, { messages: 61 }, 'difference'],
+  ['no answer', storedAt, () => Promise.reject(new Error('time-out')), {}, 'failure'],
+  ['the neighbour', storedAt, (seq) => storedAt(seq - 1), {}, 'wrongMessage'],
+  ['other payloads in the middle', storedAt, inTheMiddle, {}, 'wrongMessage'],
+])('another server gives %s', async (_, own, other, changes, kind) => {
   const answer = await otherAnswer('S', adminOf(own), adminOf(other, changes));
-  expect(answer?.isWrongMessage ?? null).toBe(isWrongMessage);
+  expect(answer?.kind ?? null).toBe(kind);
 });
 
 it('a message may be removed between two gets', async () => {

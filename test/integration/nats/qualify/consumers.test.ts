@@ -134,14 +134,19 @@ onServers('consumers of a scenario', () => {
     expect(summary.streams[0]!.reasons.join()).toContain('delivered none of its latest messages');
   });
 
-  it('a server that takes messages and finds none is found', async () => {
+  it('a server that takes messages and denies one in 50 is found', async () => {
     const { open } = Entrances.prototype;
     const spy = vi.spyOn(Entrances.prototype, 'open').mockImplementation(async function (
       this: Entrances,
       ...given
     ) {
       await open.apply(this, given);
-      vi.spyOn(this.clients.get('n2')!, 'messageAt').mockResolvedValue(null);
+      const client = this.clients.get('n2')!;
+      const get = client.messageAt.bind(client);
+      let nth = 0;
+      vi.spyOn(client, 'messageAt').mockImplementation((stream, seq) =>
+        nth++ % 50 === 0 ? Promise.resolve(null) : get(stream, seq),
+      );
     });
     onTestFinished(() => spy.mockRestore());
     const { summary } = await runHarmed({
