@@ -12,6 +12,8 @@ const LONG_MS = 8_000;
 const BATCH_MIN = 100;
 /** A pull may end early, as in an election. It proves nothing unless a delivery was due for this long. */
 const OVERDUE_MS = 3_000;
+/** After a shorter wait the probe is repeated, but a pass must not keep silent about this one. */
+const SUSPECT_MS = 1_000;
 const PULLS_MAX = 3;
 const UNTIL_OVER = { withinMs: 2 * LONG_MS, everyMs: 20 };
 
@@ -28,7 +30,7 @@ export interface Probe {
 }
 
 export class LongPull {
-  /** Whether a probe has had no pull that lasted, or no message. */
+  /** Whether a probe has had no pull that lasted, or no message, or has waited in vain at the end of a pull. */
   hasSkipped = false;
   #isWanted = false;
   /** The long pull that waits; null: none. */
@@ -75,9 +77,12 @@ export class LongPull {
     const hasCome = await send();
     this.hasSkipped ||= hasCome === null;
     if (hasCome === null) return null;
-    const lateMs = Date.now() + dueMs + OVERDUE_MS;
+    const fromMs = Date.now() + dueMs;
     await poll(UNTIL_OVER, () => hasCome() || this.#open !== pull || signal.aborted);
     if (this.#open === pull) return hasCome() || null;
-    return Date.now() < lateMs ? null : false;
+    const waitedMs = Date.now() - fromMs;
+    if (waitedMs >= OVERDUE_MS) return false;
+    this.hasSkipped ||= waitedMs >= SUSPECT_MS;
+    return null;
   }
 }

@@ -1,0 +1,27 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { LongPull, type Probe } from '../../../../src/qualify/workloads/long-pull.js';
+
+it.each([
+  [0, false, false],
+  [2_000, false, true],
+  [3_000, true, false],
+])('a pull ends %i ms after a probe that it has missed', async (waitedMs, isMissed, hasSkipped) => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const pull = new LongPull();
+  let sent = 0;
+  const endPull = (): boolean => {
+    vi.setSystemTime(Date.now() + waitedMs);
+    pull.nextMs();
+    setImmediate(pull.nextMs);
+    return false;
+  };
+  const probe: Probe = {
+    what: 'new message',
+    ageMs: 0,
+    send: () => Promise.resolve(sent++ === 0 ? endPull : () => true),
+  };
+  const missed = pull.firstMissed([probe], new AbortController().signal);
+  pull.nextMs();
+  expect([(await missed) === probe, pull.hasSkipped]).toEqual([isMissed, hasSkipped]);
+});
