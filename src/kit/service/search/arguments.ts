@@ -41,6 +41,7 @@ export function checkPoint(point: FaultPoint): void {
     'server',
     'response',
     'begins',
+    'hangsFor',
     ...FLAGS,
   ]);
   const { fault, at, nth = 1, delay, hold = 1, exchange = 1, server } = point;
@@ -61,6 +62,11 @@ export function checkPoint(point: FaultPoint): void {
         'arm',
         "quiet needs fault: 'sigterm', 'partition' or 'dependencyOutage' without an exchange, and at: 'idle', 'ready' or 'test'",
       );
+  }
+  if (point.hangsFor !== undefined) {
+    parsePositiveDuration('arm: hangsFor', point.hangsFor);
+    if (fault !== 'killBeforeDependencyRequest')
+      throw ruleError('arm', "hangsFor needs fault: 'killBeforeDependencyRequest'");
   }
   for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')

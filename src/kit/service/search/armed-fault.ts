@@ -11,7 +11,7 @@ import type { Destination, Position } from '../test-parts.js';
 import { leaveAlone, shareTheRest } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
-import { outageMsOf } from './effects/dependency.js';
+import { hangMsOf, outageMsOf } from './effects/dependency.js';
 import { haveComeAgain, withReceiver } from './effects/hand-over.js';
 import type { Shape } from './exchange-shapes.js';
 import { isAtRest, type ArmOptions, type FaultPoint } from './fault-point.js';
@@ -51,6 +51,7 @@ const FOR_EARLIER_INPUTS = { withinMs: 10_000, everyMs: 20 };
 const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 /** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
+const AFTER_A_HANG_MS = 1_000;
 const UNTIMED_MS_MAX = 500;
 const UNTIMED = 'recoverWithin while lockstep waited to leave an instance alone';
 const AWAIT_IT = 'await nats.settled() before the checks, and again after a request that they send';
@@ -203,6 +204,7 @@ export class ArmedFault {
     const { hits } = this.#fault;
     if (hits === 'publish') return GIVES_UP_MS.publish;
     if (hits === 'dependency') return outageMsOf(this.#options) + GIVES_UP_MS.exchange;
+    if (this.#point.hangsFor !== undefined) return hangMsOf(this.#point) + AFTER_A_HANG_MS;
     return hits === 'exchange' ? GIVES_UP_MS.exchange : null;
   }
 

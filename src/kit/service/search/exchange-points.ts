@@ -6,6 +6,7 @@ import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { betweenMessages } from './between-messages.js';
+import { UNDER_WAY_MS } from './effects/dependency.js';
 import { bySizeAlone, fits, shapesOf, type Shape } from './exchange-shapes.js';
 import {
   absent,
@@ -45,6 +46,8 @@ import { idlePoint } from './work-points.js';
 const EXCHANGES_MAX = 16;
 /** For each kind of message, and the same for orderly closes. Each costs the length of the outage. */
 const OUTAGES_MAX = 4;
+/** A timer may send the acks, and be further from its turn than in the trial without a fault. */
+const HANG_MS_MIN = 1_000;
 
 /** What a service asks of one dependency. */
 interface Use {
@@ -99,7 +102,14 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
   };
 }
 
-export const atDependencyRequests = alsoAtLast(atExchanges('request'));
+/** A handler may do other work between a request that it does not await and its answer. */
+export const atDependencyRequests: PointFinder = (setting) => {
+  const goals = alsoAtLast(atExchanges('request'))(setting);
+  const answerMs = Math.ceil(2 * setting.baseline.slowestHandlerMs);
+  if ('cause' in goals || answerMs <= UNDER_WAY_MS / 2) return goals;
+  return goalsWith({ hangsFor: `${Math.max(HANG_MS_MIN, answerMs)}ms` }, goals);
+};
+
 export const atResponses = alsoAtLast(atExchanges('response'));
 
 function someExchanges(use: Use, part: ExchangePart): Goal[] {

@@ -73,6 +73,7 @@ onServers('the search outside NATS', () => {
         'outside a known message',
       ],
       ['killBeforeDependencyRequest', 'stream', 'does not await its write', 'its request was lost'],
+      ['killBeforeDependencyRequest', 'stream', 'works on without its write', "hangsFor: '"],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],

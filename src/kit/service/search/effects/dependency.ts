@@ -3,11 +3,11 @@ import { setImmediate } from 'node:timers/promises';
 import { counted, duration, listed } from '../../../../base/text.js';
 import { sumOf } from '../../../../base/collections.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
-import { passes } from '../../../../io/waits.js';
+import { passes, poll } from '../../../../io/waits.js';
 import { timestamp } from '../../clock.js';
 import type { Dependency } from '../../outside/dependency.js';
 import { inputsIn, type StepKind, type Traffic } from '../../proxy/traffic.js';
-import type { ArmOptions } from '../fault-point.js';
+import type { ArmOptions, FaultPoint } from '../fault-point.js';
 import { isBeforeWork } from '../holds.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 import { endProcess, type Ending } from './process.js';
@@ -16,8 +16,9 @@ import { endProcess, type Ending } from './process.js';
 const OUTAGE = '5s';
 /** A client has seen the close by then, unless it does not look. */
 const CLOSED_WITHIN_MS = 200;
-/** A service that does not await its request has confirmed the message by then. */
-const UNDER_WAY_MS = 100;
+/** By then a quick handler that does not await its request has confirmed its message, and that has reached the server. */
+export const UNDER_WAY_MS = 100;
+const LOOK_EVERY_MS = 10;
 /** After these steps nobody sends the message again. */
 const FINAL: readonly StepKind[] = ['ack', 'term', 'reply', 'message'];
 
@@ -33,6 +34,10 @@ interface Outage extends IdleClose {
   /** How many messages the service had in hand or received during it. */
   readonly messages: number;
   readonly isRefusing: boolean;
+}
+
+export function hangMsOf({ hangsFor }: FaultPoint): number {
+  return hangsFor === undefined ? 0 : parsePositiveDuration('hangsFor', hangsFor);
 }
 
 export function outageMsOf({ outageFor = OUTAGE }: ArmOptions): number {
@@ -61,8 +66,13 @@ export function breakExchange({ service, exchange, point, parts }: Injection): P
  * @internal
  */
 export async function killUnderWay(on: Injection): Promise<Ending> {
-  on.exchange!.ending = 'hang';
-  await passes(UNDER_WAY_MS, on.parts.signal);
+  const { exchange, service, step, point, parts } = on;
+  exchange!.ending = 'hang';
+  const { inHand } = service.proxies.observer.process;
+  const isAnswered = (): boolean => (step === null ? inHand.isEmpty : inHand.find(step) === null);
+  const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
+  await poll(pace, () => isAnswered() || parts.signal.aborted);
+  await passes(UNDER_WAY_MS, parts.signal);
   return await endProcess('SIGKILL', on);
 }
 
