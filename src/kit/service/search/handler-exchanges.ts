@@ -122,7 +122,7 @@ function onlyFor(message: Handled, handler: Handler): Handler {
 
 /** If each message has the same number of exchanges in a fixed order, and nothing comes in between, their places are certain. */
 function patternOf(
-  { usual, typical: { own } }: Handler,
+  { all, usual, typical: { own } }: Handler,
   polls: boolean,
 ): { readonly shapes: readonly Shape[]; readonly isRegular: boolean } {
   const unordered = polls
@@ -133,7 +133,24 @@ function patternOf(
       );
   const isRegular =
     !polls && unordered === null && usual.every((each) => each.own.length === own.length);
-  return { shapes: unordered ?? shapesOf(own), isRegular };
+  const shapes = unordered ?? shapesOf(own);
+  return { shapes: polls ? withWordings(shapes, own, all.slice(1)) : shapes, isRegular };
+}
+
+/** A poll can be as long as a call of the handler. The words tell them apart, if all messages have led to the same. */
+function withWordings(
+  shapes: readonly Shape[],
+  own: readonly Exchange[],
+  others: readonly Handled[],
+): Shape[] {
+  return shapes.map((shape, at) => {
+    const [wording] = own[at]!.wordings;
+    const isSteady = (each: Handled): boolean =>
+      each.own.some(({ wordings }) => wordings[0] === wording);
+    if (wording === undefined || others.length < 2 || !others.every(isSteady)) return shape;
+    const worded = { ...shape, wording };
+    return { ...worded, nth: indexesOf(own, worded).indexOf(at) + 1 };
+  });
 }
 
 export function handlerGoals(handler: Handler, polls: boolean, where: Where): Goal[] {

@@ -652,3 +652,22 @@ it('the middle exchanges of a long last message are named', () => {
   const sent = [...MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1] as const), ...further];
   expect(exchangesLeftOut(baselineOf(onConnection(sent))).join()).toContain('a middle exchange');
 });
+
+it('the words tell the write of the last message from polls of its size', () => {
+  const trial = (prng: Prng): Exchange[] =>
+    [
+      ...onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 80, 50, 1])),
+      ...onConnection(
+        MESSAGES.concat(MESSAGES).map((_, at) => [150 * at + prng.below('poll', 150), 50, 0]),
+      ).map((each) => ({ ...each, wordings: ['a poll'] })),
+    ].sort((one, other) => one.atMs - other.atMs);
+  for (let seed = 1; seed <= 100; seed++) {
+    const prng = createPrng(seed);
+    const goals = atDependencyRequests({ baseline: baselineOf(trial(prng)), options: {}, prng });
+    const late = trial(prng).filter(({ atMs }) => atMs >= 1_400);
+    const hit = (goals as Goal[])
+      .filter(({ points }) => points.some(({ nth }) => nth === 8))
+      .map(({ shape }) => late.filter((each) => fits(each, shape!))[shape!.nth - 1]?.nth);
+    expect(hit, `seed ${seed}`).toContain(1);
+  }
+});
