@@ -10,8 +10,8 @@ import { asQueue, excludes, without } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const LENGTHS = [2, 3, 4, 5];
-/** The positions of a lost message: the first, and one after it. */
-const GAPS = [0, 1];
+/** The positions of a lost message, and how many more come before the commit. */
+const GAPS = [0, 1, 2].flatMap((lost) => [0, 2].map((later) => ({ lost, later })));
 /** A server keeps 50 open batches of a stream, each for 10 s. */
 const EVERY_MS = 500;
 
@@ -21,6 +21,8 @@ export const batches: Workload = {
   unfit: (config, isCopied) => without('allow_atomic', config, isCopied) ?? asQueue(config),
   clientOf: (context) => new Batches(context),
 };
+
+type Gap = (typeof GAPS)[number];
 
 interface Batch {
   readonly messages: Published[];
@@ -71,9 +73,9 @@ class Batches implements Client {
     const { publisher, ledger, prng, disturbances } = this.#context;
     const isFirstAfter = !disturbances.areOn && this.#stepsSinceFaults++ === 0;
     if (isFirstAfter || (disturbances.areOn && prng.chance('abandon', 1, 8))) this.#begin(false);
-    if (isFirstAfter) for (const lost of GAPS) this.#sendWithGap(lost);
+    if (isFirstAfter) for (const gap of GAPS) this.#sendWithGap(gap);
     else if (disturbances.areOn && prng.chance('gap', 1, 8))
-      this.#sendWithGap(prng.pick('lost', GAPS));
+      this.#sendWithGap(prng.pick('which gap', GAPS));
     const { messages, commit } = this.#begin(true);
     this.#kind = `store ${messages.length + 1} messages`;
     const { message, failure } = await publisher.send(publisher.nextSubject(), commit);
@@ -88,22 +90,18 @@ class Batches implements Client {
   }
 
   /** As a client does whose message is lost in a change of leader. */
-  #sendWithGap(lost: number): void {
+  #sendWithGap(gap: Gap): void {
     const { publisher } = this.#context;
-    const { messages, commit } = this.#begin(false, lost);
+    const { messages, commit } = this.#begin(false, gap);
     const last = publisher.post(publisher.nextSubject(), commit);
     last.isAbandoned = true;
     messages.push(last);
   }
 
-  /**
-   * Sends all messages of a batch but the last. Returns them, and the headers of the last.
-   *
-   * @param lost  the position of one that is left out
-   */
+  /** Sends all messages of a batch but the last. Returns them, and the headers of the last. */
   #begin(
     isComplete: boolean,
-    lost?: number,
+    gap?: Gap,
   ): { messages: Published[]; commit: Record<string, string> } {
     const { prng, publisher } = this.#context;
     const id = `batch-${this.#batches.length}`;
@@ -111,9 +109,9 @@ class Batches implements Client {
       return { 'Nats-Batch-Id': id, 'Nats-Batch-Sequence': String(at + 1) };
     };
     const drawn = isComplete ? this.#lengths.draw() : prng.pick('length', LENGTHS);
-    const length = (lost ?? 0) + drawn - 1;
+    const length = gap === undefined ? drawn - 1 : gap.lost + 1 + gap.later;
     const messages = Array.from({ length }, (_, at) => at)
-      .filter((at) => at !== lost)
+      .filter((at) => at !== gap?.lost)
       .map((at) => publisher.post(publisher.nextSubject(), headersOf(at)));
     for (const message of messages) message.isAbandoned = !isComplete;
     this.#batches.push({ messages, isComplete });

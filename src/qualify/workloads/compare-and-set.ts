@@ -51,6 +51,8 @@ class CompareAndSet implements Client {
   readonly #read = new Map<Published, number>();
   /** By key: the latest revision that was read or written. */
   readonly #revisions = new Map<string, number>();
+  /** By key: the one before it, as a writer has who has missed one update. */
+  readonly #previous = new Map<string, number>();
   /** The revisions under which a read returned something that was never written to its key. */
   readonly #misread: number[] = [];
   /** The writes that expected the revision of a key which was gone, or none in spite of its marker. */
@@ -177,7 +179,7 @@ class CompareAndSet implements Client {
     const revision = this.#revisions.get(own)!;
     const others = [...this.#revisions.keys()].filter((key) => key !== own);
     const writes = [
-      ...[...new Set([0, revision - 1])].map((each) => [own, each] as const),
+      ...this.#olderOf(own).map((each) => [own, each] as const),
       ...[this.#absentKey, ...others.slice(0, 1)].map((key) => [key, revision] as const),
     ];
     for (const [key, expected] of writes) {
@@ -186,6 +188,18 @@ class CompareAndSet implements Client {
       if (failure !== null && !isRefused) return failure;
     }
     return null;
+  }
+
+  #olderOf(key: string): number[] {
+    const revision = this.#revisions.get(key)!;
+    const previous = this.#previous.get(key) ?? 0;
+    return [...new Set([0, revision - 1, previous < revision ? previous : 0])];
+  }
+
+  #noteRevision(key: string, revision: number): void {
+    const known = this.#revisions.get(key) ?? 0;
+    if (known < revision) this.#previous.set(key, known);
+    this.#revisions.set(key, revision);
   }
 
   async #write(name: string): Promise<string | null> {
@@ -209,7 +223,7 @@ class CompareAndSet implements Client {
     // A new leader may be wrong about a key only until its first write.
     const triesWrong = disturbances.areOn ? prng.chance('wrong', 1, 2) : this.#unproved.has(name);
     const revision = this.#revisions.get(key)!;
-    const wrong = [REVISION_UNUSED, ...(revision > 0 ? new Set([0, revision - 1]) : [])];
+    const wrong = [REVISION_UNUSED, ...(revision > 0 ? this.#olderOf(key) : [])];
     const ofLoad = ledger.messages.findLast((each) => each.seq !== null && !each.headers)?.seq ?? 0;
     const later = ofLoad > revision ? [ofLoad] : [];
     const writes = [...(triesWrong ? [...later, ...wrong] : []), revision];
@@ -269,7 +283,7 @@ class CompareAndSet implements Client {
     } = await this.#context.publisher.send(key, headers);
     this.#writes.push({ message, expected, isRefused });
     if (message.seq !== null) {
-      this.#revisions.set(key, message.seq);
+      this.#noteRevision(key, message.seq);
       this.confirmed++;
     }
     return { message, failure, isRefused };
@@ -278,7 +292,7 @@ class CompareAndSet implements Client {
   async #readKey(key: string): Promise<void> {
     const { admin, stream, identify } = this.#context;
     const last = await admin.lastMessage(stream, key);
-    this.#revisions.set(key, last?.seq ?? 0);
+    this.#noteRevision(key, last?.seq ?? 0);
     const message = last === null ? undefined : identify(foundInStore(last));
     if (last === null || (message === undefined && subjectOf(last) === key)) return;
     if (message?.subject === key && (message.seq ?? last.seq) === last.seq)

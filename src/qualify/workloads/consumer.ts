@@ -9,7 +9,7 @@ import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { counted, grouped, listed } from '../../base/text.js';
-import { passes } from '../../io/waits.js';
+import { passes, poll } from '../../io/waits.js';
 import { API_ERROR } from '../../nats/assumptions.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
@@ -17,7 +17,7 @@ import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
-import { foundInDelivery, type Published } from '../ledger.js';
+import { foundInDelivery, SIZE_MIN, type Published } from '../ledger.js';
 import { countedParts, shareOf, THOUSANDTHS, type Obstacle } from '../symptoms.js';
 import {
   DELIVERIES_UNREACHED,
@@ -29,7 +29,7 @@ import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { LongPull, type Probe } from './long-pull.js';
 import { Passes } from './passes.js';
-import { probesOf, type Probing } from './probes.js';
+import { FOR_THE_DELIVERY, probesOf, subjectsFor, type Probing } from './probes.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
@@ -157,6 +157,15 @@ export class TestedConsumer implements Client, Changeable {
     const { admin, stream } = this.#context;
     const created = await withRetries(() => admin.createDurable(stream, this.sent));
     this.answer = objectOf(created['config']);
+  }
+
+  /** An update has to keep an open message. A repeat of the confirmed ones counts too, once a later one has come. */
+  async leaveOneOpen(): Promise<void> {
+    const [subject] = subjectsFor(this.#context, (message) => this.selects(message));
+    if (subject === undefined) return;
+    this.#dueMistakes = ['the ack wait'];
+    const sent = await this.#context.publisher.publish(subject, SIZE_MIN);
+    await poll(FOR_THE_DELIVERY, () => sent.seq === null || this.#deliveries.deliveredMs(sent) > 0);
   }
 
   async change(): Promise<void> {

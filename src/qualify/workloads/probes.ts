@@ -10,7 +10,7 @@ import type { Context } from './workload.js';
 const SUBJECTS_MAX = 4;
 const HEADERS = { 'Lockstep-Probe': '1' };
 const OLD_PULL_MS = 4_000;
-const FOR_THE_DELIVERY = { withinMs: 1_000, everyMs: 5 };
+export const FOR_THE_DELIVERY = { withinMs: 1_000, everyMs: 5 };
 
 export interface Probing {
   /** How many plain messages come at the end. */
@@ -26,15 +26,23 @@ interface Worker {
   readonly ignoreNext: (() => () => boolean) | null;
 }
 
+/** The subjects of the load that a consumer selects. */
+export function subjectsFor(
+  { publisher, ledger }: Pick<Context, 'publisher' | 'ledger'>,
+  selects: Worker['selects'],
+): string[] {
+  const examples = new Map(ledger.messages.map((each) => [each.subject, each]));
+  return publisher.subjects.filter(
+    (subject) => examples.has(subject) && selects(examples.get(subject)!),
+  );
+}
+
 export function probesOf(
   { publisher, ledger }: Pick<Context, 'publisher' | 'ledger'>,
   { inARow, inTurn }: Probing,
   { selects, hasGot, ignoreNext }: Worker,
 ): Probe[] {
-  const examples = new Map(ledger.messages.map((each) => [each.subject, each]));
-  const own = publisher.subjects.filter(
-    (subject) => examples.has(subject) && selects(examples.get(subject)!),
-  );
+  const own = subjectsFor({ publisher, ledger }, selects);
   const [first] = own;
   if (first === undefined) return [];
   const probeOf = (publish: () => Promise<Published>): Probe => ({

@@ -57,6 +57,8 @@ export interface Context {
 
 export interface Changeable {
   readonly name: string;
+  /** Gives its worker a new message, which that ignores. */
+  leaveOneOpen(): Promise<void>;
   /** Updates drawn settings. Errors: timeout, originRefused. */
   change(): Promise<void>;
 }

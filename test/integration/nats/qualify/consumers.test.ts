@@ -110,13 +110,17 @@ onServers('consumers of a scenario', () => {
     if (verdict === 'held') expect(summary.notTestedByStream['S']).toContain(CALM_WORK);
   });
 
-  it('a waiting pull has to be served after the last update of its consumer', async () => {
+  it('the last update of a consumer meets an open message, and a waiting pull follows', async () => {
+    using leave = vi.spyOn(TestedConsumer.prototype, 'leaveOneOpen');
     using change = vi.spyOn(TestedConsumer.prototype, 'change');
     using wake = vi.spyOn(TestedConsumer.prototype, 'wake');
     const streams = [{ config: { name: 'S' }, consumers: ['books'], workloads: ['lifecycle'] }];
     const { summary } = await runHarmed({ servers: 1, streams });
     expect(summary.verdict).toBe('held');
-    const [changed, woken] = [change, wake].map(({ mock }) => mock.invocationCallOrder.at(-1)!);
+    const [left, changed, woken] = [leave, change, wake].map(({ mock }) =>
+      mock.invocationCallOrder.at(-1)!,
+    );
+    expect(changed).toBeGreaterThan(left!);
     expect(woken).toBeGreaterThan(changed!);
   });
 

@@ -276,6 +276,8 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['creates an old key again', 'overwritten', { workloads: ['compareAndSet'] }],
   ['overlooks a gap after the faults', 'torn', { workloads: ['batches'] }],
   ['reads a wrong value', 'changed', { workloads: ['compareAndSet'] }],
+  ['overlooks a late gap before the commit', 'torn', { workloads: ['batches'] }],
+  ['takes the previous revision', 'overwritten', { workloads: ['compareAndSet'] }],
   ['takes any revision of a missing key', 'overwritten', { workloads: ['compareAndSet'] }],
   ['takes a future revision', 'overwritten', { workloads: ['compareAndSet'] }],
   [

@@ -315,6 +315,10 @@ export class Model {
     if (!this.isLossy) this.#written.add(message.subject);
     const isLax = (): boolean =>
       (!this.isLossy && this.#has('ignores revisions after the faults')) ||
+      (!this.isLossy &&
+        Number(expected) === earlier.at(-2)?.seq &&
+        Number(expected) < earlier.at(-1)!.seq - 1 &&
+        this.#has('takes the previous revision')) ||
       (isFirst && earlier.length > 0 && this.#has('ignores the first revision of a key')) ||
       (expected === '0' &&
         earlier.at(-1)!.seq <= this.#overSeq &&
@@ -397,7 +401,12 @@ export class Model {
     if (header('Batch-Commit') === '') return {};
     if (staged.length === Number(header('Batch-Sequence')))
       return { seq: staged.map((each) => this.#store(each)).at(-1) };
-    if (this.#has(this.isLossy ? 'stores incomplete batches' : 'overlooks a gap after the faults'))
+    const isAtEnd =
+      staged.at(-2)?.headers?.get('Nats-Batch-Sequence') === '2' && staged.length === 3;
+    if (
+      this.#has(this.isLossy ? 'stores incomplete batches' : 'overlooks a gap after the faults') ||
+      (!this.isLossy && isAtEnd && this.#has('overlooks a late gap before the commit'))
+    )
       for (const each of staged) this.#store(each);
     return { error: { code: 400 } };
   }
