@@ -3,7 +3,7 @@
  * returns what stood in its way; null: nothing did.
  */
 import pLimit from 'p-limit';
-import { getOrInsert } from '../base/collections.js';
+import { getOrInsert, pushAll } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
 import { objectOf } from '../base/json.js';
 import { counted } from '../base/text.js';
@@ -189,7 +189,7 @@ export class Recovery {
   /** Waits until each server gives the answers of the run's own connection, which the readings check. */
   answers({ clients }: Entrances): Promise<Obstacle | null> {
     const { name, untested } = this.#stream;
-    const failed = new Set<string>();
+    const [failed, gaps] = [new Set<string>(), new Set<string>()];
     const attempt = async (): Promise<Obstacle | null> => {
       for (const [server, other] of clients) {
         for (let left = failed.has(server) ? ROUNDS_AFTER_FAILURE : 1; left > 0; left--) {
@@ -199,11 +199,12 @@ export class Recovery {
           if (wrong.kind === 'wrongMessage')
             return { symptom: 'changed', amount: 1, parts: ['answers'], isFinal: true, text };
           failed.add(server);
-          untested.push(wrong.kind === 'failure' ? CALM_WORK : UNCONFIRMED);
+          gaps.add(wrong.kind === 'failure' ? CALM_WORK : UNCONFIRMED);
           return await this.#watch.unavailable(text, { parts: ['answers'], amount: THOUSANDTHS });
         }
         clients.delete(server);
       }
+      pushAll(untested, gaps);
       return null;
     };
     return this.#watch.until(attempt, () => -clients.size);
