@@ -6,7 +6,7 @@ import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { betweenMessages } from './between-messages.js';
-import { UNDER_WAY_MS } from './effects/dependency.js';
+import { outageMsOf, UNDER_WAY_MS } from './effects/dependency.js';
 import { bySizeAlone, fits, shapesOf, type Shape } from './exchange-shapes.js';
 import {
   absent,
@@ -48,6 +48,8 @@ const EXCHANGES_MAX = 16;
 const OUTAGES_MAX = 4;
 /** A timer may send the acks, and be further from its turn than in the trial without a fault. */
 const HANG_MS_MIN = 1_000;
+/** So that a time-out as long as an outage fires. */
+const TIMES_OUT_WITHIN_MS = 500;
 
 /** What a service asks of one dependency. */
 interface Use {
@@ -83,12 +85,13 @@ function canLose(part: ExchangePart, goal: Goal): boolean {
 }
 
 export function atExchanges(part: ExchangePart): PointFinder {
-  return ({ baseline }) =>
-    unlessUnused(baseline, (use) =>
-      [...groupsOf(use), ...use.edges]
-        .flatMap((goals) => ends(goals, EXCHANGES_MAX))
-        .filter((goal) => canLose(part, goal)),
-    );
+  return ({ baseline }) => unlessUnused(baseline, (use) => eachExchange(use, part));
+}
+
+function eachExchange(use: Use, part: ExchangePart): Goal[] {
+  return [...groupsOf(use), ...use.edges]
+    .flatMap((goals) => ends(goals, EXCHANGES_MAX))
+    .filter((goal) => canLose(part, goal));
 }
 
 /** A client may take an orderly close for that of an idle connection, and repeat its request. Or it takes it for a success. */
@@ -102,13 +105,19 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
   };
 }
 
-/** A handler may do other work between a request that it does not await and its answer. */
-export const atDependencyRequests: PointFinder = (setting) => {
-  const goals = alsoAtLast(atExchanges('request'))(setting);
-  const answerMs = Math.ceil(2 * setting.baseline.slowestHandlerMs);
-  if ('cause' in goals || answerMs <= UNDER_WAY_MS / 2) return goals;
-  return goalsWith({ hangsFor: `${Math.max(HANG_MS_MIN, answerMs)}ms` }, goals);
-};
+/** A handler may do other work between a request that it does not await and its answer. Or it waits only for a time. */
+export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
+  const answerMs = Math.ceil(2 * baseline.slowestHandlerMs);
+  const shortMs = answerMs > UNDER_WAY_MS / 2 ? Math.max(HANG_MS_MIN, answerMs) : 0;
+  const longMs = Math.max(shortMs, outageMsOf(options) + TIMES_OUT_WITHIN_MS);
+  return unlessUnused(baseline, (use) => {
+    const outer = use.handlers.flatMap((own) => ends(own, 2));
+    return eachExchange(use, 'request').flatMap((goal) => {
+      const ms = outer.includes(goal) ? longMs : shortMs;
+      return goalsWith(ms === 0 ? {} : { hangsFor: `${ms}ms` }, [goal]);
+    });
+  });
+});
 
 export const atResponses = alsoAtLast(atExchanges('response'));
 

@@ -34,7 +34,7 @@ import {
 import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import { alsoAfterEachSource } from './late-sources.js';
-import { alsoOnOpenConnection, withEachResponse } from './refusal-points.js';
+import { alsoOnOpenConnection, lastOnlyIfRepeated, withEachResponse } from './refusal-points.js';
 import { alsoForRelays } from './relay-points.js';
 import { atRequests } from './request-points.js';
 import { alsoAmidMessages, amidLameDuck } from './shutdown-points.js';
@@ -186,7 +186,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   losePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
-    points: atFrames('publish', { tries: 1, toStream: true }),
+    points: lastOnlyIfRepeated(atFrames('publish', { tries: 1, toStream: true, edge: 'last' })),
     disconnects: true,
     effect: connection.breakConnections,
     proof: connection.brokeWithTheFrame,
@@ -261,9 +261,9 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: dependency.killUnderWay,
     proof: dependency.withheld,
     happens:
-      'A request to a dependency is under way for 100 ms, and is lost when the service is killed. If a handler takes more than 25 ms, the request first hangs until the service answers its message, for up to twice that time and at least 1 s (`hangsFor`).',
+      'A request to a dependency is under way for 100 ms, and is lost when the service is killed. If a handler takes more than 25 ms, the request first hangs until the service answers its message, for up to twice that time and at least 1 s (`hangsFor`). The first and the last request of each handler hang for up to 5.5 s.',
     shows: 'The request was withheld, and the connections of the service closed.',
-    finds: 'It acknowledges or replies without waiting for its write.',
+    finds: 'It acknowledges or replies without waiting for its write, or after a time-out.',
   }),
   killBeforeDependencyResponse: row({
     frame: null,

@@ -1,5 +1,5 @@
 /** Which exchanges with a dependency each message of a handler has needed, and how another trial finds them. */
-import { minOf } from '../../../base/collections.js';
+import { maxOf, minOf } from '../../../base/collections.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { INPUTS, type TimedStep } from '../proxy/traffic.js';
 import type { Where } from './background-points.js';
@@ -87,7 +87,7 @@ export function edgesOf(handler: Handler, polls: boolean): Handler[] {
 }
 
 /**
- * The same for the last message that awaits any exchange, and the last with the usual number of them, unless
+ * The same for the last message that awaits any exchange, and the last with the usual number of them and with the most, unless
  * the points of the typical one meet them all.
  *
  * @param others  those that have points of their own
@@ -96,7 +96,7 @@ export function lastsOf(handler: Handler, polls: boolean, others: readonly Handl
   const { shapes, isRegular } = patternOf(handler, polls);
   const lasts = [
     handler.tail.findLast(({ awaited }) => awaited > 0),
-    polls ? undefined : lastUsual(handler),
+    ...(polls ? [] : [lastUsual(handler), lastLongest(handler)]),
   ];
   return [...new Set(lasts)].flatMap((last) => {
     if (last === undefined || others.some(({ typical }) => typical.step === last.step)) return [];
@@ -113,6 +113,13 @@ export function lastsOf(handler: Handler, polls: boolean, others: readonly Handl
 
 function lastUsual({ tail, typical }: Handler): Confirmed | undefined {
   return tail.findLast(({ own }) => own.length === typical.own.length);
+}
+
+/** The usual message may only read. The first one opens connections. */
+function lastLongest({ tail, all }: Handler): Confirmed | undefined {
+  const later = tail.filter(({ step }) => step !== all[0]!.step);
+  const most = maxOf(later.map(({ awaited }) => awaited));
+  return later.findLast(({ awaited }) => awaited === most);
 }
 
 function onlyFor(message: Handled, handler: Handler): Handler {

@@ -27,9 +27,7 @@ export function withEachResponse(find: PointFinder): PointFinder {
     const comesAgain = ({ points }: Goal): boolean => isOnlyForRepeated(points[0]!, baseline);
     const isFollowed = ({ points }: Goal): boolean => isFollowedInHandler(points[0]!, baseline);
     const meeting = (count: number): Goal[] =>
-      found.map((goal) =>
-        areForRepeated(goal.points.at(-1)!, baseline, count) ? goal : withoutLast(goal),
-      );
+      found.map((goal) => withLastIfRepeated(goal, baseline, count));
     const goals = meeting(Infinity);
     const long = goals
       .filter(comesAgain)
@@ -50,6 +48,20 @@ export function withEachResponse(find: PointFinder): PointFinder {
       ...goalsWith({ response: 'noQuorum' }, long),
     ];
   };
+}
+
+/** The same choice of last publishes, for a fault that meets only one. */
+export function lastOnlyIfRepeated(find: PointFinder): PointFinder {
+  return (setting) => {
+    const found = find(setting);
+    return 'cause' in found
+      ? found
+      : found.map((goal) => withLastIfRepeated(goal, setting.baseline, 1));
+  };
+}
+
+function withLastIfRepeated(goal: Goal, baseline: Baseline, count: number): Goal {
+  return areForRepeated(goal.points.at(-1)!, baseline, count) ? goal : withoutLast(goal);
 }
 
 function withoutLast(goal: Goal): Goal {
@@ -91,5 +103,7 @@ export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baselin
   const sites = listed([...new Set(short.map(siteText))]);
   return short.length === 0
     ? []
-    : [`a refusal of more than 1 s on ${sites}, for a NATS request or outside a handler`];
+    : [
+        `a refusal of more than 1 s on ${sites}, or of the last publish there, for a NATS request or outside a handler`,
+      ];
 }

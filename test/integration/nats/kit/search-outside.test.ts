@@ -74,6 +74,7 @@ onServers('the search outside NATS', () => {
       ],
       ['killBeforeDependencyRequest', 'stream', 'does not await its write', 'its request was lost'],
       ['killBeforeDependencyRequest', 'stream', 'works on without its write', "hangsFor: '"],
+      ['killBeforeDependencyRequest', 'stream', 'confirms after a time-out', "hangsFor: '5500ms'"],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],
@@ -123,6 +124,7 @@ onServers('the search outside NATS', () => {
     it('a correct service survives a kill at each of its requests, also of its last message', async () => {
       const { verdict, trials } = await searches.search(testOf('stream'), {
         only: ['killBeforeDependencyRequest'],
+        outageFor: '1s',
       });
       expect(verdict).toBe('ok');
       const last = trials.filter(({ point }) => point?.nth === IDS.length);

@@ -252,11 +252,11 @@ it('a statement for a batch gets a point, though the paced trial has none', () =
   expect(placesIn(baseline)).toEqual([1, 'ready']);
 });
 
-it('a second write that only some messages need gets a point', () => {
+it('a second write that only some messages need gets a point, also at the last of them', () => {
   const sent = MESSAGES.flatMap(({ beganMs }, at) =>
     (at % 3 === 2 ? [1, 2] : [1]).map((ms) => [beganMs + ms, 20, 0] as const),
   );
-  expect(placesIn(baselineOf(onConnection(sent)))).toEqual([1, 1, 2]);
+  expect(placesIn(baselineOf(onConnection(sent)))).toEqual([1, 1, 2, 1, 2]);
 });
 
 it('a poll that finds something gets a point of its own', () => {
@@ -670,4 +670,15 @@ it('the words tell the write of the last message from polls of its size', () => 
       .map(({ shape }) => late.filter((each) => fits(each, shape!))[shape!.nth - 1]?.nth);
     expect(hit, `seed ${seed}`).toContain(1);
   }
+});
+
+it('the last message that writes gets its points, although most only read', () => {
+  const sent = MESSAGES.flatMap(({ beganMs }, at) =>
+    [50, 200]
+      .slice(0, at < 3 ? 2 : 1)
+      .map((bytes, nth) => [beganMs + 1 + nth, bytes, nth + 1] as const),
+  );
+  const setting = { baseline: baselineOf(onConnection(sent)), options: {}, prng: createPrng(1) };
+  const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
+  expect(points).toContainEqual(expect.objectContaining({ nth: 3, exchange: 2 }));
 });
