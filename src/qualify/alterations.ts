@@ -26,18 +26,28 @@ export class Alterations {
   readonly #unpublished = new Set<number>();
   readonly #keepsOriginals: boolean;
   readonly #faults: Pick<Disturbances, 'overMs'>;
-  /** With sources, by sequence: the time that it had when it was first read after the faults. */
-  readonly #timestamps = new Map<number, bigint>();
+  readonly #origin: Alterations | null;
+  /** Each message as it was first read. With sources: each sequence, after the faults. */
+  readonly #firsts = new Map<Published | number, Pick<Found, 'seq' | 'timestamp'>>();
 
-  /** @param keepsOriginals  false: it has sources, and gives their messages new sequences and times */
-  constructor(keepsOriginals: boolean, faults: Pick<Disturbances, 'overMs'>) {
+  /**
+   * @param keepsOriginals  false: it has sources, and gives their messages new sequences and times
+   * @param origin  of a mirror. Its times are the right ones, whichever stream is read first.
+   */
+  constructor(
+    keepsOriginals: boolean,
+    faults: Pick<Disturbances, 'overMs'>,
+    origin: Alterations | null = null,
+  ) {
+    this.#origin = keepsOriginals ? origin : null;
     this.#faults = faults;
     this.#keepsOriginals = keepsOriginals;
   }
 
   /** Each replica counts toward the amount. */
   get obstacles(): Obstacle[] {
-    return Object.entries(this.#altered).flatMap(([part, all]) =>
+    const timestamps = new Map([...this.#unlikeOrigin(), ...this.#altered.timestamps]);
+    return Object.entries({ ...this.#altered, timestamps }).flatMap(([part, all]) =>
       proven('changed', part, [...all.values()], ({ seq }, amount) => {
         const what = `${counted(amount, 'message')} with other ${part}`;
         return `it gave back ${what}, the first is ${grouped(seq)}`;
@@ -79,10 +89,24 @@ export class Alterations {
   }
 
   #firstTimestamp(message: Published, seq: number, timestamp: bigint): bigint {
-    if (this.#keepsOriginals) return (message.timestamp ??= timestamp);
     // After a crash it may fetch a message from its source again.
-    if (this.#faults.overMs === 0) return timestamp;
-    return getOrInsert(this.#timestamps, seq, () => timestamp);
+    if (!this.#keepsOriginals && this.#faults.overMs === 0) return timestamp;
+    const own = getOrInsert(this.#firsts, this.#keepsOriginals ? message : seq, () => ({
+      seq,
+      timestamp,
+    }));
+    return this.#originalOf(message) ?? own.timestamp;
+  }
+
+  #originalOf(message: Published | number): bigint | undefined {
+    return this.#origin === null ? undefined : this.#origin.#firsts.get(message)?.timestamp;
+  }
+
+  /** A mirror may give back a message before its origin does, and remove it before the next read. */
+  #unlikeOrigin(): [Published | number, Altered][] {
+    return [...this.#firsts]
+      .filter(([message, { timestamp }]) => timestamp !== (this.#originalOf(message) ?? timestamp))
+      .map(([message, { seq }]) => [message, { seq, servers: new Set() }]);
   }
 }
 

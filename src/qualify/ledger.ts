@@ -31,8 +31,6 @@ export interface Published {
   through?: string;
   acknowledgedMs?: number;
   refusedMs?: number;
-  /** The time that it had when it was first read, in nanoseconds since 1970. */
-  timestamp?: bigint;
   /** A replica, a copy or a consumer has given it back. */
   wasRead?: boolean;
   /** It got a permanent error or a conflict, or was called a duplicate. */

@@ -153,7 +153,11 @@ export class TestedStream {
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, load!, prng);
     const ledger = origin === null ? this.ledger : null;
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
-    this.alterations = new Alterations(!hasSources(config), shared.disturbances);
+    this.alterations = new Alterations(
+      !hasSources(config),
+      shared.disturbances,
+      origin?.alterations,
+    );
     this.#admin = admin;
     const { mayForget, mayForgetAck } = forgettingRules(this, shared.disturbances);
     this.#mayForget = mayForget;

@@ -68,6 +68,24 @@ it.each<[string, boolean, [ms: number, header: string | null][], string[]]>([
   expect(alterations.obstacles.flatMap((each) => each.parts)).toEqual(parts);
 });
 
+it.each([true, false])(
+  'only the mirror is blamed for its own time, if read first: %s',
+  (isFirst) => {
+    const [origin, message] = [new Alterations(true, { overMs: 0 }), acknowledged()];
+    const mirror = new Alterations(true, { overMs: 0 }, origin);
+    const found = {
+      seq: 2,
+      subject: 'a',
+      payload: Buffer.alloc(0),
+      headers: [[ID_HEADER, '1'] as const],
+    };
+    for (const each of isFirst ? [mirror, origin] : [origin, mirror])
+      each.note(message, { ...found, timestamp: 5_005n * NS_PER_MS + (each === mirror ? 1n : 0n) });
+    expect(origin.obstacles).toEqual([]);
+    expect(mirror.obstacles).toMatchObject([{ parts: ['timestamps'], amount: 1 }]);
+  },
+);
+
 it.each<[Record<string, string>, Record<string, string>, number]>([
   [{}, { 'KV-Operation': 'DEL' }, 1],
   [{ 'Nats-Msg-Id': 'a' }, { 'Nats-Msg-Id': 'b' }, 1],
