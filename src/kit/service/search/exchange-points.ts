@@ -6,7 +6,7 @@ import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { betweenMessages } from './between-messages.js';
-import { outageMsOf, UNDER_WAY_MS } from './effects/dependency.js';
+import { outageMsOf } from './effects/dependency.js';
 import { bySizeAlone, fits, shapesOf, type Shape } from './exchange-shapes.js';
 import {
   absent,
@@ -46,7 +46,7 @@ import { idlePoint } from './work-points.js';
 const EXCHANGES_MAX = 16;
 /** For each kind of message, and the same for orderly closes. Each costs the length of the outage. */
 const OUTAGES_MAX = 4;
-/** A timer may send the acks, and be further from its turn than in the trial without a fault. */
+/** For work that no answer ends, and for a timer that sends the acks. */
 const HANG_MS_MIN = 1_000;
 /** So that a time-out as long as an outage fires. */
 const TIMES_OUT_WITHIN_MS = 500;
@@ -107,14 +107,13 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
 
 /** A handler may do other work between a request that it does not await and its answer. Or it waits only for a time. */
 export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
-  const answerMs = Math.ceil(2 * baseline.slowestHandlerMs);
-  const shortMs = answerMs > UNDER_WAY_MS / 2 ? Math.max(HANG_MS_MIN, answerMs) : 0;
+  const shortMs = Math.max(HANG_MS_MIN, Math.ceil(2 * baseline.slowestHandlerMs));
   const longMs = Math.max(shortMs, outageMsOf(options) + TIMES_OUT_WITHIN_MS);
   return unlessUnused(baseline, (use) => {
     const outer = use.handlers.flatMap((own) => ends(own, 2));
     return eachExchange(use, 'request').flatMap((goal) => {
       const ms = outer.includes(goal) ? longMs : shortMs;
-      return goalsWith(ms === 0 ? {} : { hangsFor: `${ms}ms` }, [goal]);
+      return goalsWith({ hangsFor: `${ms}ms` }, [goal]);
     });
   });
 });

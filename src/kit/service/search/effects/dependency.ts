@@ -17,7 +17,7 @@ const OUTAGE = '5s';
 /** A client has seen the close by then, unless it does not look. */
 const CLOSED_WITHIN_MS = 200;
 /** By then a quick handler that does not await its request has confirmed its message, and that has reached the server. */
-export const UNDER_WAY_MS = 100;
+const UNDER_WAY_MS = 100;
 const LOOK_EVERY_MS = 10;
 /** After these steps nobody sends the message again. */
 const FINAL: readonly StepKind[] = ['ack', 'term', 'reply', 'message'];
@@ -69,7 +69,7 @@ export async function killUnderWay(on: Injection): Promise<Ending> {
   const { exchange, service, step, point, parts } = on;
   exchange!.ending = 'hang';
   const { inHand } = service.proxies.observer.process;
-  const isAnswered = (): boolean => (step === null ? inHand.isEmpty : inHand.find(step) === null);
+  const isAnswered = (): boolean => step !== null && inHand.find(step) === null;
   const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
   await poll(pace, () => isAnswered() || parts.signal.aborted);
   await passes(UNDER_WAY_MS, parts.signal);

@@ -61,7 +61,8 @@ function trialOf(sizes: readonly number[], pollMs: number, prng: Prng): Exchange
 
 function baselineOf(exchanges: readonly Exchange[]): Baseline {
   const services = [{ name: 'shop', steps: stepsOf(MESSAGES), exchanges }];
-  return { services, streams: [], dependencies: ['db'], paced: null, sends: [] } as never;
+  const known = { streams: [], dependencies: ['db'], paced: null, sends: [], slowestHandlerMs: 90 };
+  return { services, ...known } as never;
 }
 
 it('each exchange of a handler gets a point, whatever polls come in between', () => {
@@ -681,4 +682,15 @@ it('the last message that writes gets its points, although most only read', () =
   const setting = { baseline: baselineOf(onConnection(sent)), options: {}, prng: createPrng(1) };
   const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
   expect(points).toContainEqual(expect.objectContaining({ nth: 3, exchange: 2 }));
+});
+
+it('each request hangs before its kill, also without an answer and outside handlers', () => {
+  const baseline = baselineOf(trialOf([50, 100, 150], 450, createPrng(1)));
+  const steps = stepsOf(MESSAGES).filter(({ kind }) => kind !== 'ack');
+  const services = [{ ...baseline.services[0]!, steps }];
+  const setting = { baseline: { ...baseline, services }, options: {}, prng: createPrng(1) };
+  const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
+  expect(new Set(points.map(({ at, hangsFor }) => `${at ?? 'receive'} ${hangsFor!}`))).toEqual(
+    new Set(['receive 5500ms', 'receive 1000ms', 'ready 1000ms']),
+  );
 });
