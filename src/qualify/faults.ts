@@ -119,6 +119,8 @@ export class FaultSchedule {
         consumersOf: (name) =>
           isReplicated(name) ? streams.get(name)!.consumers.map((each) => each.name) : [],
         update: (fault, changes) => this.#update(this.#progress.get(fault.id)!, changes),
+        onAsked: (name, atMs) =>
+          options.disturbances.upset(`request ${name} ${atMs}`, atMs, false, { streams: [name] }),
       }),
       // Progress is required only after the faults.
       budget: null,

@@ -6,7 +6,10 @@ import { LockstepError, toErrorData } from '../base/errors.js';
 import { formatDuration } from '../base/units.js';
 import { passes } from '../io/waits.js';
 
-/** A leader that still leads after this time is asked again, because it may have been re-elected. */
+/**
+ * A leader that still leads after this time is asked again, because it may have been re-elected. The time
+ * doubles, since a new replica catches up only under a leader that stays.
+ */
 const ASK_AGAIN_MS = 2_000;
 
 /** The Raft group of a stream, of a consumer or of JetStream itself. */
@@ -15,6 +18,8 @@ export interface Group {
   /** The server that leads; null: none does; false: the group has one replica now. */
   leader(): Promise<string | null | false> | string | null;
   askToStepDown(): Promise<void>;
+  /** Called after each request that can have acted, with its time in milliseconds since 1970. */
+  onAsked?(atMs: number): void;
 }
 
 export interface Patience {
@@ -32,6 +37,8 @@ interface Request {
   readonly leader: string;
   readonly pid: number | null | undefined;
   readonly atMs: number;
+  /** When it is repeated, if its server still leads. */
+  readonly againMs: number;
   /** False: it was refused, or another fault has hit its server. */
   counts: boolean;
 }
@@ -47,6 +54,7 @@ export async function moveLeader(group: Group, patience: Patience): Promise<numb
   const deadlineMs = performance.now() + withinMs;
   let asked: Request | null = null;
   let seen = 'no leader';
+  let pauseMs = ASK_AGAIN_MS;
   do {
     try {
       const leader = await group.leader();
@@ -56,7 +64,9 @@ export async function moveLeader(group: Group, patience: Patience): Promise<numb
       seen = leader === null ? 'no leader' : `${leader} leads`;
       if (leader === null || !isDue(asked, leader, patience)) continue;
       const pid: Request['pid'] = processOf?.(leader);
-      asked = { leader, pid, atMs: performance.now(), counts: pid !== null };
+      if (asked?.counts === true) pauseMs *= 2;
+      const atMs = performance.now();
+      asked = { leader, pid, atMs, againMs: atMs + pauseMs, counts: pid !== null };
       await ask(group, asked);
     } catch (error) {
       const { code, message } = toErrorData(error);
@@ -72,15 +82,18 @@ export async function moveLeader(group: Group, patience: Patience): Promise<numb
 function isDue(asked: Request | null, leader: string, { processOf }: Patience): boolean {
   if (asked === null) return true;
   if (processOf === undefined) return false;
-  return asked.leader !== leader || performance.now() - asked.atMs > ASK_AGAIN_MS;
+  return asked.leader !== leader || performance.now() > asked.againMs;
 }
 
 /** A request without a response may have taken effect. */
 async function ask(group: Group, request: Request): Promise<void> {
+  const atMs = Date.now();
   try {
     await group.askToStepDown();
   } catch (error) {
     request.counts &&= toErrorData(error).code === 'timeout';
     throw error;
+  } finally {
+    if (request.counts) group.onAsked?.(atMs);
   }
 }

@@ -23,6 +23,8 @@ export interface StreamFaultsOptions {
   /** The consumers of a stream that have several replicas. */
   readonly consumersOf: (stream: string) => readonly string[] | Promise<readonly string[]>;
   readonly update: (fault: FaultPlan, changes: Json) => Promise<boolean>;
+  /** Called after each request for a step-down that can have acted. One fault may need many. */
+  readonly onAsked?: (stream: string, atMs: number) => void;
 }
 
 export class StreamFaults implements FaultedStreams {
@@ -55,7 +57,7 @@ export class StreamFaults implements FaultedStreams {
   }
 
   async stepDown(context: StepDownContext, preferred: string | null): Promise<boolean> {
-    const { ask, isReplicated } = this.#options;
+    const { ask, isReplicated, onAsked } = this.#options;
     const groups: Group[] = [];
     for (const name of this.namesOf(context.fault)) {
       if (!(await isReplicated(name))) continue;
@@ -63,13 +65,14 @@ export class StreamFaults implements FaultedStreams {
         name,
         leader: async () => this.#leaderIn(await ask((admin) => admin.streamInfo(name)), name),
         askToStepDown: () => ask((admin) => admin.stepDown(name, preferred)),
+        onAsked: (atMs) => onAsked?.(name, atMs),
       });
     }
     return await this.#moveLeaders(groups, context);
   }
 
   async stepDownConsumers(context: StepDownContext, consumer: string | null): Promise<boolean> {
-    const { ask, consumersOf } = this.#options;
+    const { ask, consumersOf, onAsked } = this.#options;
     const groups: Group[] = [];
     for (const stream of this.namesOf(context.fault)) {
       for (const name of await consumersOf(stream)) {
@@ -79,6 +82,7 @@ export class StreamFaults implements FaultedStreams {
           name: `consumer ${name} of ${stream}`,
           leader: async () => this.#leaderIn(await info(), stream),
           askToStepDown: () => ask((admin) => admin.stepDownConsumer(stream, name)),
+          onAsked: (atMs) => onAsked?.(stream, atMs),
         });
       }
     }

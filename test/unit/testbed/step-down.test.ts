@@ -52,6 +52,21 @@ describe('a step-down on real servers', () => {
     expect(await moved(leaders)).toEqual({ result: true, requests: 2 });
   });
 
+  it('one that always wins is asked ever more rarely, and each request is reported', async () => {
+    let nowMs = 0;
+    using _clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+    const askedMs: number[] = [];
+    const group = {
+      name: 'ORDERS',
+      leader: () => ((nowMs += 1_000) < 40_000 ? 'n1' : 'n2'),
+      askToStepDown: () => Promise.resolve(),
+      onAsked: () => void askedMs.push(nowMs),
+    };
+    const { signal } = new AbortController();
+    await moveLeader(group, { withinMs: Infinity, everyMs: 0, signal, processOf: () => 1 });
+    expect(askedMs).toEqual([1_000, 4_000, 9_000, 18_000, 35_000]);
+  });
+
   it.each([
     ['killed', [1, null]],
     ['restarted', [1, 2]],
