@@ -42,6 +42,15 @@ export class Doubts {
     ];
   }
 
+  /** Before its last reading a copy may still be retrying. But one that only skips has not recovered. */
+  get withoutNewMessage(): string[] {
+    const { origin, sizes } = this.#stream;
+    const { overMs } = this.#options.disturbances;
+    return origin === null || [...sizes.keys()].some(({ sentMs }) => sentMs > overMs)
+      ? []
+      : ['it gave back no message from after the faults, so it may only be skipping them'];
+  }
+
   /** Why a stream in which nothing is wrong does not pass. */
   #withoutFinding(checked: Checked, isOpen: boolean): string[] {
     const { publisher, origin, workloads } = this.#stream;

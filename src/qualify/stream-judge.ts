@@ -470,7 +470,8 @@ export class StreamJudge {
       : [...differences, ...[...before, ...after].map(withoutServer)];
     const found = [...reasons, ...this.#earlier];
     const doubts = this.#doubts.beside(found, { checked, failures }, this.#isOpen);
-    return [...reasons, ...doubts.map(undecided)];
+    const isClean = found.length + doubts.length === 0 && !this.#owesSeries;
+    return [...reasons, ...(isClean ? this.#doubts.withoutNewMessage : doubts).map(undecided)];
   }
 
   #result(verdict: Verdict, reasons: readonly Reason[], reading: Reading | null): StreamResult {

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { Doubts } from '../../../src/qualify/doubts.js';
+import type { Published } from '../../../src/qualify/ledger.js';
 import type { JudgeOptions } from '../../../src/qualify/stream-copies.js';
 import { symptomOf } from '../../../src/qualify/stream-result.js';
 import { afterFaults } from '../../support/after-faults.js';
@@ -13,6 +14,18 @@ async function doubtsOf(config: Json, erased: Record<string, number>): Promise<D
   const monitor = { erasedAtOnce: (_: string, storage: string) => erased[storage] ?? 0 };
   return new Doubts((await afterFaults(config)).stream, { monitor } as unknown as JudgeOptions);
 }
+
+it('a mirror has to give back a message from after the faults', async () => {
+  const { stream: origin } = await afterFaults({});
+  const { stream } = await afterFaults({ mirror: { name: 'S' } }, {}, { origin });
+  const options = { disturbances: { overMs: 1_000 } } as JudgeOptions;
+  const doubtsAfter = (sentMs: number): string[] => {
+    stream.sizes.set({ sentMs } as Published, 100);
+    return new Doubts(stream, options).withoutNewMessage;
+  };
+  expect(doubtsAfter(999)).toEqual([expect.stringContaining('no message from after the faults')]);
+  expect(doubtsAfter(1_001)).toEqual([]);
+});
 
 it.each([
   [{ num_replicas: 3 }, { file: 1, buffer: 3, memory: 3 }],
