@@ -746,8 +746,9 @@ it('so does a second publish that only some messages need', () => {
   const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
   expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual([
     ...alsoOvertaken(['1', '1', '30'], ['1']),
-    '1',
+    ...['1', '1', '30'],
   ]);
+  expect(points.at(-1)!.nth).toBe(publishes.findLastIndex(({ label }) => label === '30') + 1);
 });
 
 it('each handler that publishes on one subject gets a point there', () => {

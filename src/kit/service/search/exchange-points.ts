@@ -105,16 +105,18 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
   };
 }
 
-/** A handler may do other work between a request that it does not await and its answer. Or it waits only for a time. */
+/**
+ * A handler may do other work between a request that it does not await and its answer. Or it waits only for a time.
+ * Without an answer to end it, a long hang would let the service repeat its request before the kill.
+ */
 export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
   const shortMs = Math.max(HANG_MS_MIN, Math.ceil(2 * baseline.slowestHandlerMs));
   const longMs = Math.max(shortMs, outageMsOf(options) + TIMES_OUT_WITHIN_MS);
   return unlessUnused(baseline, (use) => {
-    const outer = use.handlers.flatMap((own) => ends(own, 2));
-    return eachExchange(use, 'request').flatMap((goal) => {
-      const ms = outer.includes(goal) ? longMs : shortMs;
-      return goalsWith({ hangsFor: `${ms}ms` }, [goal]);
-    });
+    const answered = use.missesLast ? [] : [...use.handlers, ...use.edges].flat();
+    return eachExchange(use, 'request').flatMap((goal) =>
+      goalsWith({ hangsFor: `${answered.includes(goal) ? longMs : shortMs}ms` }, [goal]),
+    );
   });
 });
 

@@ -97,7 +97,7 @@ export function offsetsIn(
   });
 }
 
-/** The position of the same step in the last handler, if that has as many, or else that of the last step. */
+/** The position of the same step in the last handler that has as many, or else that of the last step. */
 export function lastLike(
   at: number,
   { steps: own }: Site<TimedStep>,
@@ -105,10 +105,9 @@ export function lastLike(
 ): number {
   const runs = isPublishing(own) ? runsOf(own, steps) : [];
   const run = runs.find((each) => each.includes(own[at]!));
-  const last = runs.at(-1) ?? [];
-  return run?.length === last.length && run.length <= PUBLISHES_MAX
-    ? own.indexOf(last[run.indexOf(own[at]!)]!)
-    : own.length - 1;
+  if (run === undefined || run.length > PUBLISHES_MAX) return own.length - 1;
+  const last = runs.findLast(({ length }) => length === run.length)!;
+  return own.indexOf(last[run.indexOf(own[at]!)]!);
 }
 
 /** Handlers that run side by side may take turns, or all come to the same publish together. */

@@ -684,13 +684,15 @@ it('the last message that writes gets its points, although most only read', () =
   expect(points).toContainEqual(expect.objectContaining({ nth: 3, exchange: 2 }));
 });
 
-it('each request hangs before its kill, also without an answer and outside handlers', () => {
+it.each([
+  ['ack', ['receive 1000ms', 'ready 1000ms']],
+  ['nak', ['receive 5500ms', 'ready 1000ms']],
+])('without any %s, requests hang before their kill as in %j', (lacking, hangs) => {
   const baseline = baselineOf(trialOf([50, 100, 150], 450, createPrng(1)));
-  const steps = stepsOf(MESSAGES).filter(({ kind }) => kind !== 'ack');
+  const steps = stepsOf(MESSAGES).filter(({ kind }) => kind !== lacking);
   const services = [{ ...baseline.services[0]!, steps }];
   const setting = { baseline: { ...baseline, services }, options: {}, prng: createPrng(1) };
   const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
-  expect(new Set(points.map(({ at, hangsFor }) => `${at ?? 'receive'} ${hangsFor!}`))).toEqual(
-    new Set(['receive 5500ms', 'receive 1000ms', 'ready 1000ms']),
-  );
+  const seen = points.map(({ at, hangsFor }) => `${at ?? 'receive'} ${hangsFor!}`);
+  expect(new Set(seen)).toEqual(new Set(hangs));
 });
