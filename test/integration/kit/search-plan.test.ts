@@ -553,7 +553,7 @@ describe('the paths through a handler', () => {
     const long = pointsOf(baseline, 'refusePublish').filter((each) => each.response === 'noLeader');
     expect(long.map(({ nth }) => nth)).toEqual([2]);
     expect(untestedIn(baseline, 'refusePublish')).toContain(
-      'a refusal of more than 1 s on in.>, or of the last publish there',
+      'a refusal of more than 1 s on in.>, or a loss of the last publish there',
     );
     expect(untestedIn(publishing(inTurn([{}, {}])), 'refusePublish')).not.toContain('a refusal');
   });
