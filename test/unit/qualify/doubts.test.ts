@@ -5,7 +5,7 @@ import { Doubts } from '../../../src/qualify/doubts.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import type { JudgeOptions } from '../../../src/qualify/stream-copies.js';
 import { symptomOf } from '../../../src/qualify/stream-result.js';
-import { afterFaults } from '../../support/after-faults.js';
+import { afterFaults, SHARED } from '../../support/after-faults.js';
 
 const LOSS = symptomOf({ symptom: 'lost', amount: 2, parts: [], text: 'n1 lost 2 messages' });
 
@@ -18,13 +18,13 @@ async function doubtsOf(config: Json, erased: Record<string, number>): Promise<D
 it('a mirror has to give back a message from after the faults', async () => {
   const { stream: origin } = await afterFaults({});
   const { stream } = await afterFaults({ mirror: { name: 'S' } }, {}, { origin });
-  const options = { disturbances: { overMs: 1_000 } } as JudgeOptions;
+  const options = { disturbances: SHARED.disturbances } as JudgeOptions;
   const doubtsAfter = (sentMs: number): string[] => {
     stream.sizes.set({ sentMs } as Published, 100);
     return new Doubts(stream, options).withoutNewMessage;
   };
-  expect(doubtsAfter(999)).toEqual([expect.stringContaining('no message from after the faults')]);
-  expect(doubtsAfter(1_001)).toEqual([]);
+  expect(doubtsAfter(0)).toEqual([expect.stringContaining('no message from after the faults')]);
+  expect(doubtsAfter(Date.now())).toEqual([]);
 });
 
 it.each([
