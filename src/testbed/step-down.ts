@@ -11,6 +11,8 @@ import { passes } from '../io/waits.js';
  * doubles, since a new replica catches up only under a leader that stays.
  */
 const ASK_AGAIN_MS = 2_000;
+/** This many of the longest pause fit into the wait. */
+const PAUSES_MIN = 5;
 
 /** The Raft group of a stream, of a consumer or of JetStream itself. */
 export interface Group {
@@ -37,8 +39,8 @@ interface Request {
   readonly leader: string;
   readonly pid: number | null | undefined;
   readonly atMs: number;
-  /** When it is repeated, if its server still leads. */
-  readonly againMs: number;
+  /** Until it is repeated, if it counts and its server still leads. */
+  readonly pauseMs: number;
   /** False: it was refused, or another fault has hit its server. */
   counts: boolean;
 }
@@ -64,9 +66,9 @@ export async function moveLeader(group: Group, patience: Patience): Promise<numb
       seen = leader === null ? 'no leader' : `${leader} leads`;
       if (leader === null || !isDue(asked, leader, patience)) continue;
       const pid: Request['pid'] = processOf?.(leader);
-      if (asked?.counts === true) pauseMs *= 2;
-      const atMs = performance.now();
-      asked = { leader, pid, atMs, againMs: atMs + pauseMs, counts: pid !== null };
+      if (asked?.counts === true)
+        pauseMs = Math.max(pauseMs, Math.min(2 * pauseMs, withinMs / PAUSES_MIN));
+      asked = { leader, pid, atMs: performance.now(), pauseMs, counts: pid !== null };
       await ask(group, asked);
     } catch (error) {
       const { code, message } = toErrorData(error);
@@ -82,7 +84,8 @@ export async function moveLeader(group: Group, patience: Patience): Promise<numb
 function isDue(asked: Request | null, leader: string, { processOf }: Patience): boolean {
   if (asked === null) return true;
   if (processOf === undefined) return false;
-  return asked.leader !== leader || performance.now() > asked.againMs;
+  const pauseMs = asked.counts ? asked.pauseMs : ASK_AGAIN_MS;
+  return asked.leader !== leader || performance.now() - asked.atMs > pauseMs;
 }
 
 /** A request without a response may have taken effect. */

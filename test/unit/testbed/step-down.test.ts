@@ -58,13 +58,13 @@ describe('a step-down on real servers', () => {
     const askedMs: number[] = [];
     const group = {
       name: 'ORDERS',
-      leader: () => ((nowMs += 1_000) < 40_000 ? 'n1' : 'n2'),
+      leader: () => ((nowMs += 1_000) < 45_000 ? 'n1' : 'n2'),
       askToStepDown: () => Promise.resolve(),
       onAsked: () => void askedMs.push(nowMs),
     };
     const { signal } = new AbortController();
-    await moveLeader(group, { withinMs: Infinity, everyMs: 0, signal, processOf: () => 1 });
-    expect(askedMs).toEqual([1_000, 4_000, 9_000, 18_000, 35_000]);
+    await moveLeader(group, { withinMs: 50_000, everyMs: 0, signal, processOf: () => 1 });
+    expect(askedMs).toEqual([1_000, 4_000, 9_000, 18_000, 29_000, 40_000]);
   });
 
   it.each([
