@@ -42,7 +42,7 @@ export class Doubts {
     ];
   }
 
-  /** Before its last reading a copy may still be retrying. But one that only skips has not recovered. */
+  /** A mirror that only skips reaches the end of its origin too. */
   get withoutNewMessage(): string[] {
     const { origin, sizes } = this.#stream;
     const { overMs } = this.#options.disturbances;

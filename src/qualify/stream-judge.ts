@@ -89,6 +89,8 @@ export class StreamJudge {
   #isOpen = true;
   /** It has taken the sample of the first reading, and no series yet. */
   #owesSeries = false;
+  /** The series has come before this reading, so a mirror has had its time. */
+  #isLate = false;
   #backlog: Backlog | null = null;
   /** What its replicas kept beside that backlog. */
   #besideBacklog: readonly Obstacle[] = [];
@@ -106,6 +108,7 @@ export class StreamJudge {
   /** What it shows without a new message. @param nth  the reading that follows */
   async inspect(nth: number): Promise<void> {
     this.#passed(this.#recovery.replicas.overwritten);
+    this.#isLate = nth >= SERIES_READING;
     if (nth > 1) return;
     this.#hasLifts = new Room(this.stream).lifts !== null;
     await (this.#hasLifts ? this.#inspectWithinLimits() : this.#readLastValues());
@@ -470,7 +473,7 @@ export class StreamJudge {
       : [...differences, ...[...before, ...after].map(withoutServer)];
     const found = [...reasons, ...this.#earlier];
     const doubts = this.#doubts.beside(found, { checked, failures }, this.#isOpen);
-    const isClean = found.length + doubts.length === 0 && !this.#owesSeries;
+    const isClean = found.length + doubts.length === 0 && this.#isLate;
     return [...reasons, ...(isClean ? this.#doubts.withoutNewMessage : doubts).map(undecided)];
   }
 

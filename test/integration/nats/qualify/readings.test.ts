@@ -6,6 +6,7 @@ import { numberOf, objectOf, type Json } from '../../../../src/base/json.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import { NatsServer } from '../../../../src/nats/servers/server.js';
+import { Doubts } from '../../../../src/qualify/doubts.js';
 import { Inventory } from '../../../../src/qualify/inventory.js';
 import type { Identify } from '../../../../src/qualify/ledger.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
@@ -595,6 +596,22 @@ onServers('the readings of a stream', () => {
     await runHarmed({ servers: 1, streams: streams.map((config) => ({ config })) });
     const names = examine.mock.contexts.map((judge) => (judge as StreamJudge).stream.name);
     expect(names).toEqual(['S', 'ALL', 'S', 'ALL']);
+  });
+
+  it('give a mirror until the second to show a new message', async () => {
+    const examine = vi.spyOn(StreamJudge.prototype, 'examine');
+    const isOfMirror = (): boolean =>
+      (examine.mock.contexts.at(-1) as StreamJudge).stream.name === 'M';
+    vi.spyOn(Doubts.prototype, 'withoutNewMessage', 'get').mockImplementation(() =>
+      isOfMirror() ? ['it only skips'] : [],
+    );
+    const streams = [{ name: 'S' }, { name: 'M', mirror: { name: 'S' } }];
+    const { summary } = await runHarmed({
+      servers: 1,
+      streams: streams.map((config) => ({ config })),
+    });
+    expect(examine).toHaveBeenCalledTimes(4);
+    expect(summary.streams).toMatchObject([{ verdict: 'held' }, { doubts: ['it only skips'] }]);
   });
 
   it('end with the expiry of a stream with sources too', async () => {
