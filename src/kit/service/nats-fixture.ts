@@ -137,7 +137,7 @@ export class NatsFixture implements AsyncDisposable {
       pausedMsOf:
         ({ within }) =>
         () =>
-          (within === undefined ? this.#armed?.lengthMs : this.#armed?.idleWaitMs) ?? 0,
+          (within === undefined ? this.#armed?.lengthMs : this.#armed?.waitedMs) ?? 0,
       isUnderFault: () => this.#armed?.isReached === true,
     };
     this.parts.waits.tell();

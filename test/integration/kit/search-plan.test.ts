@@ -751,6 +751,21 @@ it('so does a second publish that only some messages need', () => {
   expect(points.at(-1)!.nth).toBe(publishes.findLastIndex(({ label }) => label === '30') + 1);
 });
 
+it('the last handler gets a point, although it has neither the most nor the fewest publishes', () => {
+  const messages = work([40, 40], 'serial', () => 0);
+  const publish = { service: 'shop', kind: 'publish', subject: 'out', isLost: false } as const;
+  const publishes = messages.flatMap(({ beganMs }, at) =>
+    [1, 10, 20]
+      .slice(0, at === messages.length - 1 ? 2 : 1 + 2 * (at % 2))
+      .map((ms) => ({ ...publish, label: `${ms}`, atMs: beganMs + ms })),
+  );
+  const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
+  const places = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish').map(
+    ({ nth }) => nth,
+  );
+  expect(places).toEqual(expect.arrayContaining([publishes.length - 1, publishes.length]));
+});
+
 it('each handler that publishes on one subject gets a point there', () => {
   const messages = work([40, 40], 'serial');
   const publishes = messages.map(

@@ -171,9 +171,9 @@ export class ArmedFault {
     return Math.min(Date.now(), this.#span.toMs) - this.#span.fromMs;
   }
 
-  /** The part of that in which it has waited for the service to be idle. */
-  get idleWaitMs(): number {
-    return this.#idleWait.lengthMs;
+  /** The part of that in which it has waited for the service to be idle, or to answer in spite of a hanging request. */
+  get waitedMs(): number {
+    return this.#idleWait.lengthMs + Math.min(this.lengthMs, hangMsOf(this.#point));
   }
 
   /** Why the test has not settled; null: no reason. */

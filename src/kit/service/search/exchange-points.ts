@@ -107,7 +107,7 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
 
 /**
  * A handler may do other work between a request that it does not await and its answer. Or it waits only for a time.
- * Without an answer to end it, a long hang would let the service repeat its request before the kill.
+ * Without an answer to end it, a hang can let the service repeat its request, so one kill also comes at once.
  */
 export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
   const shortMs = Math.max(HANG_MS_MIN, Math.ceil(2 * baseline.slowestHandlerMs));
@@ -115,7 +115,9 @@ export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
   return unlessUnused(baseline, (use) => {
     const answered = use.missesLast ? [] : [...use.handlers, ...use.edges].flat();
     return eachExchange(use, 'request').flatMap((goal) =>
-      goalsWith({ hangsFor: `${answered.includes(goal) ? longMs : shortMs}ms` }, [goal]),
+      answered.includes(goal)
+        ? goalsWith({ hangsFor: `${longMs}ms` }, [goal])
+        : [goal, ...goalsWith({ hangsFor: `${shortMs}ms` }, [goal])],
     );
   });
 });

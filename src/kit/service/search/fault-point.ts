@@ -150,7 +150,7 @@ export interface ArmOptions {
   readonly redelivery?: 'early' | 'ackWait';
   /** The length of a partition. Default: 15s to 45s, until the client has tried 12 times to connect. Several connections get 45s. */
   readonly partitionFor?: string;
-  /** How long `dependencyOutage` lasts. Default 5s. */
+  /** How long `dependencyOutage` lasts. In a search, a handler's request hangs for longer. Default 5s. */
   readonly outageFor?: string;
   /**
    * Fails unless the service is seen to finish new work within this time after the fault. Until it

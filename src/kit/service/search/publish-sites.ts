@@ -90,7 +90,7 @@ export function offsetsIn(
   const lengths = runs.map(({ length }) => length);
   if (maxOf(lengths) > PUBLISHES_MAX) return overlapping(own.length, inHandlers / minOf(sizes));
   const first = placeIn(own.length, 0) - 1;
-  return [...new Set([minOf(lengths), maxOf(lengths)])].flatMap((length) => {
+  return [...new Set([minOf(lengths), maxOf(lengths), lengths.at(-1)!])].flatMap((length) => {
     const alike = runs.filter((run) => run.length === length);
     const run = alike.find((each) => own.indexOf(each.at(-1)!) >= first) ?? alike[0]!;
     return run.map((step) => (own.indexOf(step) - first + own.length) % own.length);

@@ -99,7 +99,8 @@ export function alsoOnOpenConnection(find: PointFinder): PointFinder {
 export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baseline): string[] {
   const short = trials
     .map(({ point }) => point)
-    .filter((point) => point.fault === 'refusePublish' && !isOnlyForRepeated(point, baseline));
+    .filter(({ fault }) => fault === 'refusePublish' || fault === 'losePublish')
+    .filter((point) => !isOnlyForRepeated(point, baseline));
   const sites = listed([...new Set(short.map(siteText))]);
   return short.length === 0
     ? []

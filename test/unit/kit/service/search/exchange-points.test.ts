@@ -685,14 +685,14 @@ it('the last message that writes gets its points, although most only read', () =
 });
 
 it.each([
-  ['ack', ['receive 1000ms', 'ready 1000ms']],
-  ['nak', ['receive 5500ms', 'ready 1000ms']],
+  ['ack', ['receive 1000ms', 'receive 0', 'ready 1000ms', 'ready 0']],
+  ['nak', ['receive 5500ms', 'ready 1000ms', 'ready 0']],
 ])('without any %s, requests hang before their kill as in %j', (lacking, hangs) => {
   const baseline = baselineOf(trialOf([50, 100, 150], 450, createPrng(1)));
   const steps = stepsOf(MESSAGES).filter(({ kind }) => kind !== lacking);
   const services = [{ ...baseline.services[0]!, steps }];
   const setting = { baseline: { ...baseline, services }, options: {}, prng: createPrng(1) };
   const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
-  const seen = points.map(({ at, hangsFor }) => `${at ?? 'receive'} ${hangsFor!}`);
+  const seen = points.map(({ at, hangsFor }) => `${at ?? 'receive'} ${hangsFor ?? 0}`);
   expect(new Set(seen)).toEqual(new Set(hangs));
 });
