@@ -11,7 +11,7 @@ import type { Client, Context, Seen, Workload } from './workload.js';
 
 const LENGTHS = [2, 3, 4, 5];
 /** The positions of a lost message, and how many more come before the commit. */
-const GAPS = [0, 1, 2].flatMap((lost) => [0, 2].map((later) => ({ lost, later })));
+const GAPS = [0, 1, 2].flatMap((lost) => [0, 1, 2, 3].map((later) => ({ lost, later })));
 /** A server keeps 50 open batches of a stream, each for 10 s. */
 const EVERY_MS = 500;
 
@@ -108,8 +108,8 @@ class Batches implements Client {
     const headersOf = (at: number): Record<string, string> => {
       return { 'Nats-Batch-Id': id, 'Nats-Batch-Sequence': String(at + 1) };
     };
-    const drawn = isComplete ? this.#lengths.draw() : prng.pick('length', LENGTHS);
-    const length = gap === undefined ? drawn - 1 : gap.lost + 1 + gap.later;
+    const draw = (): number => (isComplete ? this.#lengths.draw() : prng.pick('length', LENGTHS));
+    const length = gap === undefined ? draw() - 1 : gap.lost + 1 + gap.later;
     const messages = Array.from({ length }, (_, at) => at)
       .filter((at) => at !== gap?.lost)
       .map((at) => publisher.post(publisher.nextSubject(), headersOf(at)));

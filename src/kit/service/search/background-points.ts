@@ -1,7 +1,7 @@
 /** The points at the exchanges that no typical message needs, from the trial without pacing. */
 import { pushAll } from '../../../base/collections.js';
 import type { Exchange } from '../outside/exchanges.js';
-import { fits, indexesOf, type Shape } from './exchange-shapes.js';
+import { fits, indexesOf, withWording, type Shape } from './exchange-shapes.js';
 import type { Goal, Point } from './goal.js';
 import { groupBy } from './sites.js';
 
@@ -134,10 +134,8 @@ function withOtherResponse(own: readonly Exchange[], { shape }: Choice): Choice[
 
 /** The request before an exchange may have been a ping. */
 function wordedOf(own: readonly Exchange[], { at, shape }: Choice): Pick<Goal, 'wordedShape'> {
-  const [wording] = own[at]!.wordings;
-  if (shape.after === null || wording === undefined) return {};
-  const worded = { ...shape, after: null, wording };
-  return { wordedShape: { ...worded, nth: indexesOf(own, worded).indexOf(at) + 1 } };
+  const wordedShape = withWording(own, at, { ...shape, after: null });
+  return shape.after === null || wordedShape === undefined ? {} : { wordedShape };
 }
 
 /** Places count for each instance by itself. */

@@ -30,6 +30,18 @@ export function indexesOf(exchanges: readonly Exchange[], shape: Omit<Shape, 'nt
   return exchanges.flatMap((each, at) => (fits(each, shape) ? at : []));
 }
 
+/** The shape of the exchange at this place, with its leading words too. Undefined: TLS hides them. */
+export function withWording(
+  exchanges: readonly Exchange[],
+  at: number,
+  shape: Shape,
+): Shape | undefined {
+  const [wording] = exchanges[at]!.wordings;
+  if (wording === undefined) return undefined;
+  const worded = { ...shape, wording };
+  return { ...worded, nth: indexesOf(exchanges, worded).indexOf(at) + 1 };
+}
+
 export function bySizeAlone(exchange: Exchange): Exchange {
   return { ...exchange, previous: null };
 }

@@ -4,7 +4,14 @@ import type { Exchange } from '../outside/exchanges.js';
 import { INPUTS, type TimedStep } from '../proxy/traffic.js';
 import type { Where } from './background-points.js';
 import { endOf } from './batches.js';
-import { fits, indexesOf, shapesOf, unorderedShapes, type Shape } from './exchange-shapes.js';
+import {
+  fits,
+  indexesOf,
+  shapesOf,
+  unorderedShapes,
+  withWording,
+  type Shape,
+} from './exchange-shapes.js';
 import { FINAL_FRAMES } from './frame-points.js';
 import type { Goal } from './goal.js';
 import { AFTERMATH_MS } from './pacer.js';
@@ -151,12 +158,10 @@ function withWordings(
   others: readonly Handled[],
 ): Shape[] {
   return shapes.map((shape, at) => {
-    const [wording] = own[at]!.wordings;
+    const worded = withWording(own, at, shape) ?? shape;
     const isSteady = (each: Handled): boolean =>
-      each.own.some(({ wordings }) => wordings[0] === wording);
-    if (wording === undefined || others.length < 2 || !others.every(isSteady)) return shape;
-    const worded = { ...shape, wording };
-    return { ...worded, nth: indexesOf(own, worded).indexOf(at) + 1 };
+      each.own.some(({ wordings }) => wordings[0] === worded.wording);
+    return others.length > 1 && others.every(isSteady) ? worded : shape;
   });
 }
 
