@@ -1,19 +1,24 @@
 /**
  * Publishes with `Nats-TTL`. A message stays until its time is over, and then leaves every replica.
- * Some messages have a time that outlasts the run.
+ * Some messages have a time that outlasts the run. In a stream with delete markers the first one has a
+ * subject to itself, because a marker comes only when a subject is empty, and a later message can replace it.
  */
 import { maxOf } from '../../base/collections.js';
-import { numberOf } from '../../base/json.js';
+import { numberOf, type Json } from '../../base/json.js';
+import { discardsOld } from '../../verify/retention.js';
+import { factsOfConfig } from '../config.js';
 import type { Published } from '../ledger.js';
 import { CLOCK_SLACK_MS, configsIn, EXPIRY_GRACE_MS } from '../limits.js';
 import { Deck } from './deck.js';
 import { ownSubject, without, withoutOwnSubjects } from './rules.js';
-import type { Client, Context, Workload } from './workload.js';
+import type { Client, Context, Seen, Workload } from './workload.js';
 
 const SECONDS = [1, 2, 4];
 const LONG_SECONDS = 1_000_000;
 /** Servers raise a message's time to that of their delete markers, unless a subject keeps only one message. */
 const MARKER_NS_MAX = 30e9;
+const LONE = 'ttl';
+const MARKER_EXPIRY = 'the expiry of delete markers';
 
 export const timeToLive: Workload = {
   topic: 'message TTLs',
@@ -36,10 +41,18 @@ class TimeToLive implements Client {
   #kind: string | undefined;
   /** The times that only the first step after the faults has, until it succeeds. */
   readonly #unproved = new Set(SECONDS.slice(1));
+  /** The acknowledged message that is alone on its subject. */
+  #lone: Published | undefined;
+  /** The latest reading, and whether the marker of that message was gone or overdue in it. */
+  #reading: { seen: Seen; isMarkerOver: boolean } | undefined;
 
   constructor(context: Context) {
     this.#context = context;
     this.#seconds = new Deck(context.prng, [...SECONDS, LONG_SECONDS]);
+  }
+
+  get untested(): string[] {
+    return this.#markerMs > 0 && this.#reading?.isMarkerOver !== true ? [MARKER_EXPIRY] : [];
   }
 
   releasedMs(_seq: number, message: Published | null): number {
@@ -58,19 +71,38 @@ class TimeToLive implements Client {
     const markerMs = maxOf(
       configsIn(periods(), message.sentMs, Infinity)
         .filter((each) => each['max_msgs_per_subject'] !== 1)
-        .map((each) => numberOf(each['subject_delete_marker_ttl']) / 1e6),
+        .map(markerMsOf),
     );
     const lifeMs = Math.max(1_000 * (seconds ?? Infinity), markerMs);
     return (message.acknowledgedMs ?? Infinity) + lifeMs + EXPIRY_GRACE_MS;
   }
 
   /** The ledger shows a message that went too early, and `isSpent` one that stays. */
-  audit(): [] {
+  audit(seen: Seen): [] {
+    if (this.#reading?.seen !== seen)
+      this.#reading = { seen, isMarkerOver: this.#isMarkerOver(seen) };
     return [];
   }
 
+  get #markerMs(): number {
+    return maxOf(this.#context.configs().map(markerMsOf));
+  }
+
+  #isMarkerOver({ markers, held }: Seen): boolean {
+    const lone = this.#lone;
+    if (lone === undefined || held.has(lone.seq!)) return false;
+    const marker = [...markers.values()].find(({ subject }) => subject === lone.subject);
+    if (marker !== undefined)
+      return (marker.storedMs ?? Infinity) + this.#markerMs + EXPIRY_GRACE_MS < Date.now();
+    // Such a limit can have removed the message or its marker first.
+    return !this.#context.configs().some((each) => discardsOld(factsOfConfig(each)));
+  }
+
   async #step(): Promise<string | null> {
-    if (this.#context.disturbances.areOn) return await this.#send(this.#seconds.draw());
+    if (this.#context.disturbances.areOn) {
+      const needsLone = this.#lone === undefined && this.#markerMs > 0;
+      return await (needsLone ? this.#send(SECONDS[0]!, LONE) : this.#send(this.#seconds.draw()));
+    }
     for (const seconds of this.#unproved) {
       const failure = await this.#send(seconds);
       if (failure !== null) return failure;
@@ -79,13 +111,18 @@ class TimeToLive implements Client {
     return (await this.#send(SECONDS[0]!)) ?? (await this.#send(LONG_SECONDS));
   }
 
-  async #send(seconds: number): Promise<string | null> {
+  async #send(seconds: number, token = `ttl${seconds}`): Promise<string | null> {
     const { configs, publisher } = this.#context;
     this.#kind = `store a message for ${seconds} s`;
-    const subject = ownSubject(configs()[0]!, `ttl${seconds}`)!;
+    const subject = ownSubject(configs()[0]!, token)!;
     const { message, failure } = await publisher.send(subject, { 'Nats-TTL': `${seconds}s` });
     if (seconds !== LONG_SECONDS) this.#shortLived.set(message, seconds);
     if (failure === null) this.confirmed++;
+    if (failure === null && token === LONE) this.#lone = message;
     return failure;
   }
+}
+
+function markerMsOf(config: Json): number {
+  return numberOf(config['subject_delete_marker_ttl']) / 1e6;
 }

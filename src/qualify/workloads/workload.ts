@@ -123,8 +123,11 @@ export interface Seen {
   readonly passedMs: (seqs: readonly number[]) => [server: string, timesMs: number[]][];
   /** Whether a server was in the stream's group at a time. */
   readonly mayHold: (server: string, atMs: number) => boolean;
-  /** The delete markers that were read, by sequence, and when that was. */
-  readonly markers: ReadonlyMap<number, { readonly subject: string; readonly readMs?: number }>;
+  /** The delete markers that were read, by sequence, with the times at which they were stored and read. */
+  readonly markers: ReadonlyMap<
+    number,
+    { readonly subject: string; readonly storedMs?: number; readonly readMs?: number }
+  >;
   /** The earliest time at which it can be gone for any reason. */
   readonly removedMs: (seq: number) => number;
 }

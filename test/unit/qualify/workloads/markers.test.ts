@@ -63,6 +63,28 @@ it.each([
   expect(client.overdueMs!(context.ledger.messages[0]!)).toBe(lifeMs + EXPIRY_GRACE_MS);
 });
 
+it.each([
+  ['is overdue', { storedMs: 0 }, {}, true],
+  ['is young', { storedMs: Date.now() + 3_600_000 }, {}, false],
+  ['has not come', { isHeld: true }, {}, false],
+  ['is gone', {}, {}, true],
+  ['may have met a limit', {}, { max_msgs: 5 }, false],
+])('the marker of a lone message that %s', async (_, state, config, isTested) => {
+  const { storedMs, isHeld } = state as { storedMs?: number; isHeld?: boolean };
+  const context = contextOf({ config });
+  Object.assign(context.disturbances, { areOn: true });
+  const client = timeToLive.clientOf(context);
+  for (let step = 0; step < 9; step++) await client.load!.step();
+  const [lone, ...later] = context.ledger.messages;
+  expect(later.map(({ subject }) => subject)).not.toContain(lone!.subject);
+  await client.audit({
+    ...SEEN,
+    held: new Map(isHeld === true ? [[6, lone!]] : []),
+    markers: new Map(storedMs === undefined ? [] : [[7, { subject: lone!.subject, storedMs }]]),
+  });
+  expect(client.untested).toEqual(isTested ? [] : ['the expiry of delete markers']);
+});
+
 it('its sequence never held a message of a client', () => {
   expect([4, 5].map((seq) => excludes(SEEN, seq, []))).toEqual([false, true]);
 });
