@@ -21,6 +21,8 @@ export interface Exchange {
   wordings: readonly string[];
   /** The size of the first piece of the response; 0: none has come. */
   responseBytes: number;
+  /** When that piece came. */
+  respondedMs?: number;
   /** How long after that piece the last one came, if that was well after it and before the next request. */
   restMs?: number;
   /** The label of the message that the service had in hand; null: none. */

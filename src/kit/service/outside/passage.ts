@@ -121,6 +121,7 @@ export class Passage {
       return true;
     }
     this.#last!.responseBytes = bytes;
+    this.#last!.respondedMs = timestamp();
     if (!this.#pass('response')) return false;
     this.#isAnswered = true;
     this.#answeredMs = timestamp();

@@ -107,18 +107,19 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
 
 /**
  * A handler may do other work between a request that it does not await and its answer. Or it waits only for a time.
- * Without an answer to end it, a hang can let the service repeat its request, so one kill also comes at once.
+ * Without an answer to end it, a hang can let the service repeat its request, so kills also come sooner.
  */
 export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
   const shortMs = Math.max(HANG_MS_MIN, Math.ceil(2 * baseline.slowestHandlerMs));
   const longMs = Math.max(shortMs, outageMsOf(options) + TIMES_OUT_WITHIN_MS);
   return unlessUnused(baseline, (use) => {
-    const answered = use.missesLast ? [] : [...use.handlers, ...use.edges].flat();
-    return eachExchange(use, 'request').flatMap((goal) =>
-      answered.includes(goal)
-        ? goalsWith({ hangsFor: `${longMs}ms` }, [goal])
-        : [goal, ...goalsWith({ hangsFor: `${shortMs}ms` }, [goal])],
-    );
+    const inHandlers = [...use.handlers, ...use.edges].flat();
+    return eachExchange(use, 'request').flatMap((goal) => {
+      const hanging = (ms: number): Goal[] => goalsWith({ hangsFor: `${ms}ms` }, [goal]);
+      return inHandlers.includes(goal) && goal.isUnconfirmed !== true
+        ? hanging(longMs)
+        : [goal, ...[...new Set([shortMs, longMs])].flatMap(hanging)];
+    });
   });
 });
 

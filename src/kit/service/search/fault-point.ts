@@ -129,7 +129,7 @@ export interface FaultPoint {
   readonly orderly?: boolean;
   /** Of `dependencyOutage` at `idle` or `ready`, or with `quiet` or `begins: 'afterResponse'`: the dependency closes its connections, and refuses no new one. Default false. */
   readonly idleClose?: boolean;
-  /** Of `killBeforeDependencyRequest`: for up to this time, the kill waits for the service to answer its message. It comes 100 ms after that. Default: it does not wait. */
+  /** Of `killBeforeDependencyRequest`: for up to this time, the kill waits for the next ack, term or reply for its message. It comes 100 ms after that. Default: it does not wait. */
   readonly hangsFor?: string;
   /** Of `dependencyOutage` at an exchange: the dependency does the work, and goes away before or after its response. Default: it never gets the request. */
   readonly begins?: 'beforeResponse' | 'afterResponse';

@@ -29,6 +29,8 @@ export interface Goal {
   readonly lastNth?: number;
   /** Whether that exchange got no response, as a goodbye does. */
   readonly isUnanswered?: boolean;
+  /** Whether no ack, term or reply of its message followed that exchange and its response. */
+  readonly isUnconfirmed?: boolean;
   /** Whether that exchange belongs to no message, so that another trial may not have it. */
   readonly mayNotRecur?: boolean;
 }

@@ -26,6 +26,8 @@ interface Handled {
   readonly nth: number;
   readonly step: TimedStep;
   readonly own: readonly Exchange[];
+  /** The step that finished it. */
+  readonly end: TimedStep | undefined;
 }
 
 interface Confirmed extends Handled {
@@ -55,6 +57,7 @@ export function handlerOf(
       nth: site.places[first + at]!,
       step,
       own: exchangesFor(step, steps, exchanges),
+      end: endOf(step, steps),
     }));
   const all = handledFrom(0);
   // The first message opens connections and prepares statements, and the last leaves no later work.
@@ -64,7 +67,7 @@ export function handlerOf(
   ];
   const typical = usual.find(({ own }) => own.length === count)!;
   const tail = handledFrom(Math.max(0, site.steps.length - SAMPLE.messages)).flatMap((each) => {
-    const end = endOf(each.step, steps);
+    const { end } = each;
     if (end === undefined || !FINAL_FRAMES.includes(end.kind)) return [];
     return { ...each, awaited: each.own.filter(({ atMs }) => atMs <= end.atMs).length };
   });
@@ -167,8 +170,9 @@ function withWordings(
 
 export function handlerGoals(handler: Handler, polls: boolean, where: Where): Goal[] {
   const { source, usual, typical, path } = handler;
-  const { nth, own } = typical;
+  const { nth, own, end } = typical;
   const { shapes, isRegular } = patternOf(handler, polls);
+  const confirmedMs = end !== undefined && FINAL_FRAMES.includes(end.kind) ? end.atMs : -Infinity;
   return shapes.map((shape, at) => {
     const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
     const last = lastWith(handler, at, isRegular ? null : shape);
@@ -179,6 +183,7 @@ export function handlerGoals(handler: Handler, polls: boolean, where: Where): Go
       ...(path && { path }),
       ...(last !== undefined && { lastNth: last.nth }),
       ...(own[at]!.responseBytes === 0 && { isUnanswered: true }),
+      ...((own[at]!.respondedMs ?? own[at]!.atMs) > confirmedMs && { isUnconfirmed: true }),
     };
   });
 }

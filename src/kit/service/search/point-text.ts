@@ -40,7 +40,7 @@ export function pointText(point: FaultPoint): string {
     point.staysOpen === true && 'open connection',
     point.begins === 'beforeResponse' && 'before the response',
     point.begins === 'afterResponse' && 'after the response',
-    point.hangsFor !== undefined && 'hanging',
+    point.hangsFor !== undefined && `hanging for ${point.hangsFor}`,
     point.orderly === true && 'orderly close',
     point.idleClose === true && 'idle close',
   ];

@@ -75,6 +75,12 @@ onServers('the search outside NATS', () => {
       ['killBeforeDependencyRequest', 'stream', 'does not await its write', 'its request was lost'],
       ['killBeforeDependencyRequest', 'stream', 'works on without its write', "hangsFor: '"],
       ['killBeforeDependencyRequest', 'stream', 'confirms after a time-out', "hangsFor: '5500ms'"],
+      [
+        'killBeforeDependencyRequest',
+        'stream',
+        'takes a running write for a done one',
+        'delivery 2',
+      ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],

@@ -6,6 +6,7 @@ import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes, poll } from '../../../../io/waits.js';
 import { timestamp } from '../../clock.js';
 import type { Dependency } from '../../outside/dependency.js';
+import { messageKey } from '../../proxy/in-hand.js';
 import { inputsIn, type StepKind, type Traffic } from '../../proxy/traffic.js';
 import type { ArmOptions, FaultPoint } from '../fault-point.js';
 import { isBeforeWork } from '../holds.js';
@@ -66,14 +67,32 @@ export function breakExchange({ service, exchange, point, parts }: Injection): P
  * @internal
  */
 export async function killUnderWay(on: Injection): Promise<Ending> {
-  const { exchange, service, step, point, parts } = on;
+  const { exchange, point, parts } = on;
   exchange!.ending = 'hang';
-  const { inHand } = service.proxies.observer.process;
-  const isAnswered = (): boolean => step !== null && inHand.find(step) === null;
+  const isConfirmed = confirmationOf(on);
   const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
-  await poll(pace, () => isAnswered() || parts.signal.aborted);
+  await poll(pace, () => isConfirmed() || parts.signal.aborted);
   await passes(UNDER_WAY_MS, parts.signal);
   return await endProcess('SIGKILL', on);
+}
+
+/**
+ * Returns whether the message has got a final answer from now on. After a nak or an error it comes again, and
+ * that attempt may rely on the request that hangs. An earlier answer says nothing about this request.
+ */
+function confirmationOf({ service, step, parts }: Injection): () => boolean {
+  if (step === null) return () => false;
+  const message = service.proxies.observer.process.inHand.find(step);
+  const { steps } = parts.traffic;
+  const from = steps.length;
+  return () => {
+    const ends = steps
+      .slice(from)
+      .filter((each) => each.handling !== undefined && messageKey(each) === messageKey(step));
+    // An ack can also cover earlier messages.
+    if (ends.length === 0) return message !== null && message.finishedMs !== null;
+    return ends.some(({ kind, rejection }) => FINAL.includes(kind) && rejection !== 'busy');
+  };
 }
 
 /** @internal */

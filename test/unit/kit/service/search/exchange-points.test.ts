@@ -685,14 +685,33 @@ it('the last message that writes gets its points, although most only read', () =
 });
 
 it.each([
-  ['ack', ['receive 1000ms', 'receive 0', 'ready 1000ms', 'ready 0']],
-  ['nak', ['receive 5500ms', 'ready 1000ms', 'ready 0']],
-])('without any %s, requests hang before their kill as in %j', (lacking, hangs) => {
+  ['ack', ['0', '1000ms', '5500ms']],
+  ['nak', ['5500ms']],
+])('without any %s, the first request of a handler hangs for %j', (lacking, hangs) => {
   const baseline = baselineOf(trialOf([50, 100, 150], 450, createPrng(1)));
   const steps = stepsOf(MESSAGES).filter(({ kind }) => kind !== lacking);
   const services = [{ ...baseline.services[0]!, steps }];
   const setting = { baseline: { ...baseline, services }, options: {}, prng: createPrng(1) };
   const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
-  const seen = points.map(({ at, hangsFor }) => `${at ?? 'receive'} ${hangsFor ?? 0}`);
-  expect(new Set(seen)).toEqual(new Set(hangs));
+  const hangsOf = (own: Point[]) => new Set(own.map(({ hangsFor = '0' }) => hangsFor));
+  const firsts = points.filter(({ at, exchange }) => at !== 'ready' && exchange === 1);
+  expect(hangsOf(firsts)).toEqual(new Set(hangs));
+  expect(hangsOf(points.filter(({ at }) => at === 'ready'))).toEqual(
+    new Set(['0', '1000ms', '5500ms']),
+  );
+});
+
+it('an exchange that ends after the ack also meets a kill at once', () => {
+  const exchanges = onConnection(
+    MESSAGES.flatMap(({ beganMs }) => [
+      [beganMs + 1, 50, 1] as const,
+      [beganMs + 3, 200, 2] as const,
+    ]),
+  ).map((each) => ({ ...each, respondedMs: each.atMs + (each.nth === 1 ? 1 : 1_000) }));
+  const setting = { baseline: baselineOf(exchanges), options: {}, prng: createPrng(1) };
+  const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
+  const seen = points.flatMap(({ at, exchange, hangsFor }) =>
+    at === 'ready' ? [] : `${exchange} ${hangsFor ?? 0}`,
+  );
+  expect(new Set(seen)).toEqual(new Set(['1 5500ms', '2 5500ms', '2 1000ms', '2 0']));
 });
