@@ -62,6 +62,8 @@ export class Disturbances {
   serverCount = 1;
   /** Whether the faults have begun and are not over. */
   areOn = false;
+  /** Whether some servers are upgraded, and others are still to be. */
+  isMixed = false;
   /** When the load began, and when they were over. */
   beganMs = Infinity;
   overMs = 0;

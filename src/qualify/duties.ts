@@ -1,7 +1,7 @@
 /** The duties of a stream in a run, such as its load and its deliveries, with each attempt and its outcome. */
 import { getOrInsert, maxOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
-import { firstSeqOf, FULL_REFUSAL, hasSources } from './config.js';
+import { firstSeqOf, FULL_REFUSAL, hasSources, isQueue, limitOf } from './config.js';
 import type { Outage, Span } from './disturbances.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { SHORT_LIVED } from './publisher.js';
@@ -14,6 +14,8 @@ import type { Attempt } from './workloads/workload.js';
 
 /** Well beyond the longest ack wait of a run. */
 export const DELIVERED_WITHIN_MS = 5_000;
+/** A message that stays for this long is in a report of its replica. */
+const SEEN_AGE_NS = 2e9;
 const WHOLE = 'of its load';
 const THROUGH = 'through ';
 /** The errors for an oversized message, and for a batch that contains such a message. */
@@ -48,6 +50,8 @@ export type RemovedMs = (seq: number) => number;
 
 export interface Duties {
   readonly load: readonly Duty[];
+  /** The same, and its share through each server. */
+  loadByServer(): Duty[];
   /** The load that owes nothing to the servers which are away, and its share through each other one. */
   loadIn(outage: Outage): Duty[];
   readonly copying: readonly Duty[];
@@ -75,6 +79,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     const answered = own.rightlyRefused;
     return {
       load: loadOf(stream, fitting, answered),
+      loadByServer: () => loadOf(stream, fitting, answered, true),
       loadIn: ({ servers, untilMs }) => {
         const sent = fitting.filter(
           ({ through = '', acknowledgedMs = 0 }) =>
@@ -122,7 +127,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
   };
   const wasBehindAt = (untilMs: number): boolean =>
     isKept && mayLagAfter({ fromMs: -Infinity, untilMs });
-  const noClients = { load: [], loadIn: () => [], workloads: [] };
+  const noClients = { load: [], loadByServer: () => [], loadIn: () => [], workloads: [] };
   return { ...noClients, copying: [copying], updates, consumers, wasBehindAt, mayLagAfter };
 }
 
@@ -293,9 +298,16 @@ function owedAgain(
   });
 }
 
-/** When any copy was first seen with a later message that is no delete marker. */
-function advancesIn({ watch, markers }: TestedStream): Pick<Sighting, 'last' | 'atMs'>[] {
-  const all = [...watch.sightings.values()].flat().sort((one, other) => one.atMs - other.atMs);
+/** When any copy was first seen with a later message that is no delete marker. A skip raises the last sequence too. */
+function advancesIn(stream: TestedStream): Pick<Sighting, 'last' | 'atMs'>[] {
+  const { watch, markers, revisions } = stream;
+  const mayLookEmpty = revisions.configs.some(
+    (config) => isQueue(config) || limitOf(config, 'max_age') < SEEN_AGE_NS,
+  );
+  const all = [...watch.sightings.values()]
+    .flat()
+    .filter(({ messages }) => mayLookEmpty || messages > 0)
+    .sort((one, other) => one.atMs - other.atMs);
   const seqs = [...markers.keys()].sort((one, other) => one - other);
   const advances = [];
   let furthest = 0;

@@ -2,6 +2,7 @@
  * A connection to each server, which never moves to another. The run's own connection has one
  * server at a time, so it would write on only one side of a partition, and try no other's routes.
  */
+import { toErrorData } from '../base/errors.js';
 import { disposeAll } from '../io/closing.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { Testbed } from '../testbed/testbed.js';
@@ -15,22 +16,45 @@ export interface Route {
   readonly connection?: Entrance | undefined;
 }
 
+type Situation = Pick<Disturbances, 'partitions' | 'absent' | 'isMixed'>;
+
 export class Entrances implements AsyncDisposable {
   readonly #clients = new Map<string, JetStreamAdmin>();
-  readonly #disturbances: Pick<Disturbances, 'partitions' | 'absent'>;
+  readonly #disturbances: Situation;
+  /** For the servers that have not taken a further connection yet. */
+  readonly #dials = new Map<string, () => Promise<JetStreamAdmin>>();
+  #dialing: Promise<string | null> | undefined;
 
-  constructor(disturbances: Pick<Disturbances, 'partitions' | 'absent'>) {
+  constructor(disturbances: Situation) {
     this.#disturbances = disturbances;
   }
 
   /** A server alone needs none. Errors: those of openConnection. */
   async open(bed: Testbed, signal: AbortSignal): Promise<void> {
     const { servers } = bed.servers;
-    for (const { name, url } of servers.length === 1 ? [] : servers)
-      this.#clients.set(
-        name,
-        await JetStreamAdmin.open({ ...bed.settings, servers: [url] }, signal),
-      );
+    for (const { name, url } of servers) {
+      const dial = (): Promise<JetStreamAdmin> =>
+        JetStreamAdmin.open({ ...bed.settings, servers: [url] }, signal);
+      this.#dials.set(name, dial);
+      if (servers.length > 1) this.#clients.set(name, await dial());
+    }
+  }
+
+  /** Why a server takes no new connection; null: each has taken one since the first call. All streams share the attempts. */
+  refusal(): Promise<string | null> {
+    return (this.#dialing ??= this.#dial().finally(() => (this.#dialing = undefined)));
+  }
+
+  async #dial(): Promise<string | null> {
+    for (const [server, dial] of this.#dials) {
+      try {
+        await (await dial())[Symbol.asyncDispose]();
+      } catch (error) {
+        return `${server} takes no new connection (${toErrorData(error).message})`;
+      }
+      this.#dials.delete(server);
+    }
+    return null;
   }
 
   /** By server. */
@@ -44,10 +68,11 @@ export class Entrances implements AsyncDisposable {
 
   /** Those that share the load now. The run's own connection stays, so that a frozen server can get writes. */
   get ofLoad(): Route[] {
-    const { partitions, absent } = this.#disturbances;
+    const { partitions, absent, isMixed } = this.#disturbances;
     const all = Array.from(this.#clients, ([server, { connection }]) => ({ server, connection }));
     if (partitions.size > 0 && all.length > 0) return all;
-    return [{}, ...all.filter(({ server }) => absent.length > 0 && !absent.includes(server))];
+    const isShared = isMixed || absent.length > 0;
+    return [{}, ...all.filter(({ server }) => isShared && !absent.includes(server))];
   }
 
   [Symbol.asyncDispose](): Promise<void> {

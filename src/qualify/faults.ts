@@ -18,11 +18,12 @@ import type { ClusterMonitor } from '../testbed/monitor.js';
 import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
-import type { Absence, Disturbances } from './disturbances.js';
+import { UNSETTLED_MS, type Absence, type Disturbances } from './disturbances.js';
 import { MixedLeaders } from './mixed-leaders.js';
 import { untilWorkingInOutage } from './outages.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import type { TestedStream } from './stream.js';
+import { SLOW_STEP_DOWN } from './untested.js';
 import { untilWorking } from './upgrade-wait.js';
 
 /** How long a fault that is due waits for its target, and a step-down for another leader. */
@@ -119,8 +120,10 @@ export class FaultSchedule {
         consumersOf: (name) =>
           isReplicated(name) ? streams.get(name)!.consumers.map((each) => each.name) : [],
         update: (fault, changes) => this.#update(this.#progress.get(fault.id)!, changes),
-        onAsked: (name, atMs) =>
-          options.disturbances.upset(`request ${name} ${atMs}`, atMs, false, { streams: [name] }),
+        onAsked: (name, atMs, firstMs) => {
+          disturbances.upset(`request ${name} ${atMs}`, atMs, false, { streams: [name] });
+          if (atMs - firstMs > UNSETTLED_MS.after) streams.get(name)!.untested.push(SLOW_STEP_DOWN);
+        },
       }),
       // Progress is required only after the faults.
       budget: null,
@@ -190,6 +193,11 @@ export class FaultSchedule {
     await until(() => earlier.every(isOver), signal);
     if (earlier.length > 0) await this.#workTogether(earlier, signal);
     if (!signal.aborted) await this.#inject(progress);
+    this.#options.disturbances.isMixed = earlier.length < this.#upgradeCount - 1;
+  }
+
+  get #upgradeCount(): number {
+    return this.#options.plan.faults.filter(({ action }) => action.kind === 'upgrade').length;
   }
 
   /** Waits for work between two upgrades, and again if a leader has to move to the new version. */
@@ -204,8 +212,7 @@ export class FaultSchedule {
     };
     const lastMs = earlier.findLast(({ overMs }) => overMs !== null)?.overMs ?? this.#now();
     const working = await work([...streams.values()], Date.now() - (this.#now() - lastMs));
-    const all = plan.faults.filter(({ action }) => action.kind === 'upgrade');
-    const stage = { working, upgraded, isLast: earlier.length === all.length - 1 };
+    const stage = { working, upgraded, isLast: earlier.length === this.#upgradeCount - 1 };
     const askedMs = this.#now();
     if (!(await this.#mixedLeaders.move(stage, signal))) return;
     const text = 'lockstep asks the leaders that are not upgraded yet to step down';

@@ -75,6 +75,7 @@ export function isWorking(stream: TestedStream, span: Span): boolean {
 
 function workIn(stream: TestedStream, span: Span): Part[] {
   const duties = dutiesOf(stream, removalsIn(stream));
-  const { load, copying, workloads, updates } = duties;
+  const { copying, workloads, updates } = duties;
+  const load = duties.loadByServer();
   return partsIn([...load, ...copying, ...workloads, ...duties.consumers(null), ...updates], span);
 }

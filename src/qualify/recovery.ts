@@ -164,11 +164,18 @@ export class Recovery {
     return this.#watch.until(() => this.#mark(1));
   }
 
-  /** Waits until it takes a sample of its load through each server. */
-  async everyEntrance({ clients }: Entrances): Promise<Obstacle | null> {
+  /** Waits until each server takes a new connection, and the stream a sample of its load through each. */
+  async everyEntrance(entrances: Entrances): Promise<Obstacle | null> {
+    const { clients } = entrances;
     const { publisher, ledger } = this.#stream;
     const from = ledger.messages.length;
     const attempt = async (): Promise<Obstacle | null> => {
+      const refusal = await entrances.refusal();
+      if (refusal !== null)
+        return await this.#watch.unavailable(refusal, {
+          parts: ['connections'],
+          amount: THOUSANDTHS,
+        });
       for (const [server, { connection }] of clients) {
         if (
           (await publisher.sample({ sizeMax: this.#sizeMax, entrances: [connection] })) !== null

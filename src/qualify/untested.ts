@@ -58,6 +58,7 @@ export const DRAINING = 'faults without a backlog';
 export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const CALM_WORK = 'some work without a fault';
+export const SLOW_STEP_DOWN = 'work during a step-down';
 export const UNCONFIRMED = 'a difference in one reading';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
@@ -94,6 +95,7 @@ const REMARKS = new Map([
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [CALM_WORK, ' (it failed or paused for a time, without making a stall)'],
+  [SLOW_STEP_DOWN, ' (lockstep had to repeat it for more than 20 s)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
@@ -124,12 +126,21 @@ export const SKIPPABLE = {
   lastValues: 'the last values of the load',
   removalsWithinLimits: 'the removals within the limits',
 } as const;
-/** Those, and the checks for which a run can have an excuse. */
-const CHECKS: readonly string[] = [
-  ...Object.values(SKIPPABLE),
+/** What went wrong in a run, with an excuse. No other run makes up for that. */
+const EXCUSED = [
   OVERTAKEN,
   SKIPPED,
   REPEATED,
+  EARLY_LOSS,
+  CALM_WORK,
+  SLOW_STEP_DOWN,
+  UNCONFIRMED,
+  MIXED_WORK,
+  OUTAGES.failing,
+];
+/** The checks that one run can make for another. */
+const CHECKS: readonly string[] = [
+  ...Object.values(SKIPPABLE),
   MIXED_KINDS,
   MIXED_LEADER,
   BACKLOG,
@@ -265,13 +276,9 @@ function leavesOpen(topics: readonly string[], topic: string): boolean {
   return topics.includes(topic) || (topics.includes(SINGLE_REPLICA) && OF_REPLICAS.includes(topic));
 }
 
-/** A run that does not name a feature has a stream without it, and none makes up for the failures of another. */
+/** A run that does not name a feature has a stream without it. */
 function holdsForAll(topic: string): boolean {
-  return (
-    [CALM_WORK, UNCONFIRMED, MIXED_WORK, OUTAGES.failing].includes(topic) ||
-    topic.startsWith(CONSUMER_KEY) ||
-    topic in NEVER_TESTED
-  );
+  return EXCUSED.includes(topic) || topic.startsWith(CONSUMER_KEY) || topic in NEVER_TESTED;
 }
 
 /** The checks that the runs of this row have all left out, and that other runs have made. */

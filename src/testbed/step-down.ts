@@ -20,8 +20,11 @@ export interface Group {
   /** The server that leads; null: none does; false: the group has one replica now. */
   leader(): Promise<string | null | false> | string | null;
   askToStepDown(): Promise<void>;
-  /** Called after each request that can have acted, with its time in milliseconds since 1970. */
-  onAsked?(atMs: number): void;
+  /**
+   * Called after each request that can have acted, with its time and that of the first, in milliseconds since 1970.
+   * A repeat to a leader that was never seen to leave is none, because it would excuse the hang of that leader.
+   */
+  onAsked?(atMs: number, firstMs: number): void;
 }
 
 export interface Patience {
@@ -57,10 +60,20 @@ export async function moveLeader(group: Group, patience: Patience): Promise<numb
   let asked: Request | null = null;
   let seen = 'no leader';
   let pauseMs = ASK_AGAIN_MS;
+  let firstMs: number | undefined;
+  /** Whether the server that was last reported as asked has led at each look since then. */
+  let hasStayed = false;
+  const onAsked = (atMs: number): void => {
+    if (!hasStayed) group.onAsked?.(atMs, (firstMs ??= atMs));
+    hasStayed = true;
+  };
   do {
     try {
+      const hadStayed: boolean = hasStayed;
+      hasStayed = false;
       const leader = await group.leader();
       if (leader === false) return null;
+      hasStayed = hadStayed && leader === asked?.leader;
       if (asked !== null && processOf?.(asked.leader) !== asked.pid) asked.counts = false;
       if (leader !== null && asked?.counts === true && leader !== asked.leader) return asked.atMs;
       seen = leader === null ? 'no leader' : `${leader} leads`;
@@ -69,7 +82,7 @@ export async function moveLeader(group: Group, patience: Patience): Promise<numb
       if (asked?.counts === true)
         pauseMs = Math.max(pauseMs, Math.min(2 * pauseMs, withinMs / PAUSES_MIN));
       asked = { leader, pid, atMs: performance.now(), pauseMs, counts: pid !== null };
-      await ask(group, asked);
+      await ask(group, asked, onAsked);
     } catch (error) {
       const { code, message } = toErrorData(error);
       if (processOf === undefined || code === 'usage' || code === 'harness') throw error;
@@ -89,7 +102,7 @@ function isDue(asked: Request | null, leader: string, { processOf }: Patience): 
 }
 
 /** A request without a response may have taken effect. */
-async function ask(group: Group, request: Request): Promise<void> {
+async function ask(group: Group, request: Request, onAsked: (atMs: number) => void): Promise<void> {
   const atMs = Date.now();
   try {
     await group.askToStepDown();
@@ -97,6 +110,6 @@ async function ask(group: Group, request: Request): Promise<void> {
     request.counts &&= toErrorData(error).code === 'timeout';
     throw error;
   } finally {
-    if (request.counts) group.onAsked?.(atMs);
+    if (request.counts) onAsked(atMs);
   }
 }

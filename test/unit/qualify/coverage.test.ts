@@ -266,11 +266,14 @@ describe('not tested', () => {
     expect(untestedByAll([runs[0]!, runs[0]!]).get('A')).toEqual([SKIPPABLE.content]);
   });
 
-  it('by several runs includes the work that failed between the upgrades of any', () => {
-    const runs = [[MIXED_WORK], []].map((each) => new Map([['A', each]]));
-    for (const order of [runs, runs.toReversed()])
-      expect(untestedByAll(order).get('A')).toEqual([MIXED_WORK]);
-  });
+  it.each([MIXED_WORK, 'missing messages', 'skips by consumers', 'redeliveries'])(
+    'by several runs includes what any had to excuse: %s',
+    (topic) => {
+      const runs = [[topic], []].map((each) => new Map([['A', each]]));
+      for (const order of [runs, runs.toReversed()])
+        expect(untestedByAll(order).get('A')).toEqual([topic]);
+    },
+  );
 
   it('by several runs includes what one with a single replica cannot have tested', () => {
     const runs = [A, { config: { name: 'A' } }].map((stream) => untested([stream], []));

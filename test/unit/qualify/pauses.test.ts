@@ -18,6 +18,7 @@ type Part =
   | 'subject'
   | 'new subject'
   | 'size'
+  | 'server'
   | 'workload'
   | 'delivery'
   | 'redelivery'
@@ -84,15 +85,17 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
       isNew ? `once${id}` : id % 2 === 0 ? 'a' : 'b',
       id % 3 === 0 ? 2_000 : 16,
     ];
+    const through = id % 5 === 1 ? 'n1' : 'n2';
     const hasFailed =
       fails('load', id) ||
       (isNew && fails('new subject', id)) ||
       (subject === 'a' && fails('subject', id)) ||
+      (through === 'n1' && fails('server', id)) ||
       (size > 16 && fails('size', id));
     const isRejected = size > 16 && given.lacksLarge === true;
     const seq = hasFailed || isRejected ? null : id + 1;
     const sentMs = 1_000 * (given.isInstant === true ? Math.min(id, until) : id);
-    return { id, subject, size, sentMs, seq, isRejected };
+    return { id, subject, size, sentMs, seq, isRejected, through };
   }).filter(isSent);
   const selects = ({ id }: Published): boolean => id % oneIn === 0;
   const arrivals = (own: Part) =>
@@ -223,6 +226,22 @@ it.each([
 it.each<Part>(['delivery', 'mirror'])('a pause of the %s that has ended is named', (part) => {
   expect(noted(runOf(part, { pause: [10, 30] })[0], 0, 40_000)).toEqual([[], MIXED_WORK]);
   expect(noted(runOf(part, { pause: [0, 0] })[0], 0, 40_000)).toEqual([[]]);
+});
+
+it('a server that takes none of its share between two upgrades has stalled', () => {
+  const [stream] = runOf('server', { pause: [0, 150] });
+  expect(noted(stream, 0, 40_000)[0]).toContainEqual(
+    expect.stringContaining('it took no message through n1'),
+  );
+});
+
+it.each([
+  [{ max_age: 4e9 }, true],
+  [{ max_age: 1e9 }, false],
+  [{ retention: 'interest' }, false],
+])('a mirror with %j that only skips is stuck: %s', (limits, isStuck) => {
+  const symptoms = symptomsOf('mirror', { pause: [0, 0], reported: 0, limits });
+  expect(symptoms.includes('stuck')).toBe(isStuck);
 });
 
 it('work that is not tried is named', () => {

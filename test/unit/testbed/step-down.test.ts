@@ -52,19 +52,26 @@ describe('a step-down on real servers', () => {
     expect(await moved(leaders)).toEqual({ result: true, requests: 2 });
   });
 
-  it('one that always wins is asked ever more rarely, and each request is reported', async () => {
+  it.each([
+    ['always wins', null, [1_000, 4_000, 9_000, 18_000, 29_000, 40_000]],
+    ['never leaves', 'n1', [1_000]],
+  ])('one that %s is asked ever more rarely', async (_, afterRequest, reportedMs) => {
     let nowMs = 0;
     using _clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
-    const askedMs: number[] = [];
+    const [askedMs, reported]: [number[], number[]] = [[], []];
     const group = {
       name: 'ORDERS',
-      leader: () => ((nowMs += 1_000) < 45_000 ? 'n1' : 'n2'),
-      askToStepDown: () => Promise.resolve(),
-      onAsked: () => void askedMs.push(nowMs),
+      leader: () => {
+        const wasAsked = askedMs.at(-1) === nowMs;
+        return (nowMs += 1_000) >= 45_000 ? 'n2' : wasAsked ? afterRequest : 'n1';
+      },
+      askToStepDown: () => Promise.resolve(void askedMs.push(nowMs)),
+      onAsked: () => void reported.push(nowMs),
     };
     const { signal } = new AbortController();
     await moveLeader(group, { withinMs: 50_000, everyMs: 0, signal, processOf: () => 1 });
     expect(askedMs).toEqual([1_000, 4_000, 9_000, 18_000, 29_000, 40_000]);
+    expect(reported).toEqual(reportedMs);
   });
 
   it.each([

@@ -1,5 +1,6 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../../../src/nats/jetstream/consume.js';
 import { Entrances } from '../../../../src/qualify/entrances.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
@@ -160,6 +161,18 @@ onServers('consumers of a scenario', () => {
     expect(summary.streams[0]).toMatchObject({
       symptom: 'unavailable',
       reasons: [expect.stringContaining('answers differently through n2')],
+    });
+  });
+
+  it('a server that keeps its connections and takes no new one is found', async () => {
+    using open = vi.spyOn(JetStreamAdmin, 'open');
+    const { summary } = await runHarmed(
+      { servers: 1, streams: [{ config: { name: 'S' } }], expect: { stallAtMost: '3s' } },
+      () => Promise.resolve(void open.mockRejectedValue(new Error('refused'))),
+    );
+    expect(summary.streams[0]).toMatchObject({
+      symptom: 'unavailable',
+      reasons: [expect.stringContaining('n1 takes no new connection')],
     });
   });
 
