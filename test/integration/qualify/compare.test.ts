@@ -359,10 +359,8 @@ describe('the upgrade and the rollback', () => {
 
   it.each([
     ['the checks after the stall', ' of A in a: upgrade'],
-    [
-      'redeliveries',
-      ' of A in a: upgrade (acknowledged messages came again, which a fault can explain)',
-    ],
+    ['the info', ' of A in a: upgrade (it gave no steady state of a replica that was read)'],
+    ['redeliveries', ' (acknowledged messages came again, which a fault can explain)'],
     [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   ])('name %s if only they left that out', (topic, rest) => {
     const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
