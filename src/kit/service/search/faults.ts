@@ -93,11 +93,10 @@ const kill = (on: Injection): Promise<ending.Ending> => ending.endProcess('SIGKI
 
 /** At the end of a handler, its message comes again. */
 function killBeforeEnd(at: FaultTrigger, happens: string, finds: string): SearchFault {
-  const edge = FINAL_FRAMES.includes(at) ? 'first' : undefined;
   return row({
     frame: { at, passes: false },
     hits: 'process',
-    points: alsoDueAtStart(at, atFrames(at, { tries: 1, edge })),
+    points: alsoDueAtStart(at, atFrames(at, { tries: 1, edges: ['first', 'last'] })),
     effect: killUntilDue,
     proof: whileDue(ending.endedWithoutTheFrame),
     happens,
@@ -111,7 +110,7 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   return row({
     frame: { at, passes: true },
     hits: 'process',
-    points: atFrames(at, { tries, edge: FINAL_FRAMES.includes(at) ? 'last' : undefined }),
+    points: atFrames(at, { tries, edges: FINAL_FRAMES.includes(at) ? ['last'] : [] }),
     effect: kill,
     proof: ending.endedInTime,
     happens: `The service is killed, and its ${frame} arrives.`,
@@ -156,7 +155,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'process',
-    points: alsoDueInHandlers('publish', atFrames('publish', { tries: 1, edge: 'last' })),
+    points: alsoDueInHandlers('publish', atFrames('publish', { tries: 1, edges: ['last'] })),
     effect: killUntilDue,
     proof: whileDue(ending.endedWithoutTheFrame),
     happens:
@@ -186,7 +185,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   losePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
-    points: lastOnlyIfRepeated(atFrames('publish', { tries: 1, toStream: true, edge: 'last' })),
+    points: lastOnlyIfRepeated(atFrames('publish', { tries: 1, toStream: true, edges: ['last'] })),
     disconnects: true,
     effect: connection.breakConnections,
     proof: connection.brokeWithTheFrame,
@@ -197,7 +196,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   losePublishAck: row({
     frame: { at: 'publishAck', passes: false },
     hits: 'publish',
-    points: alsoOnOpenConnection(atFrames('publishAck', { tries: 1 })),
+    points: alsoOnOpenConnection(atFrames('publishAck', { tries: 1, edges: ['last'] })),
     disconnects: true,
     effect: connection.loseResponse,
     proof: connection.lostTheResponse,
@@ -212,7 +211,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   refusePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
-    points: withEachResponse(atFrames('publish', { tries: 1, toStream: true, edge: 'last' })),
+    points: withEachResponse(atFrames('publish', { tries: 1, toStream: true, edges: ['last'] })),
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
     happens:

@@ -26,20 +26,20 @@ interface Choice {
   readonly tries: number;
   /** Takes only the publishes that a stream stores. */
   readonly toStream?: boolean;
-  /** One more try. Other code handles an empty state, and the rest of a batch. */
-  readonly edge?: 'first' | 'last' | undefined;
+  /** Further tries. Other code handles an empty state, and nothing replaces what the last message has written. */
+  readonly edges?: readonly ('first' | 'last')[];
 }
 
 export function atFrames(
   trigger: FaultTrigger,
-  { tries, toStream = false, edge }: Choice,
+  { tries, toStream = false, edges = [] }: Choice,
 ): PointFinder {
   return ({ baseline, options }) => {
     const isStored = storedIn(baseline);
     // A core message may be lost by design.
     const isMeant = (step: Step): boolean => !toStream || isStored(step);
     // No work follows the last frame, so it shows no recovery.
-    const hasEdge = edge === 'first' || (edge === 'last' && options.recoverWithin === undefined);
+    const hasLast = edges.includes('last') && options.recoverWithin === undefined;
     const goals = baseline.services.flatMap(({ name: service, steps }) => {
       const causeOf = causeRule(steps, baseline.streams);
       return sitesIn(
@@ -56,7 +56,8 @@ export function atFrames(
               { length: tries },
               (_, round) => (placeIn(places.length, round) - 1 + offset) % places.length,
             );
-            if (hasEdge) ats.push(edge === 'first' ? 0 : lastLike(ats[0]!, site, steps));
+            if (edges.includes('first')) ats.push(0);
+            if (hasLast) ats.push(lastLike(ats[0]!, site, steps));
             return {
               points: ats.map((at) => ({ service, ...where, nth: places.at(at)! })),
               ...(path && { path }),

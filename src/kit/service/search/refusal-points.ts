@@ -82,9 +82,9 @@ export function alsoOnOpenConnection(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
     if ('cause' in goals || setting.options.recoverWithin !== undefined) return goals;
-    const long = goals.filter(({ points }) =>
-      isOnlyForRepeated(points[0]!, setting.baseline, 'publishAck'),
-    );
+    const long = goals
+      .map((goal) => ({ ...goal, points: goal.points.slice(0, 1) }))
+      .filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline, 'publishAck'));
     // No service can help a duplicate after an outage that outlasts the window.
     const isRemembered = shortWindows(setting.baseline).length === 0;
     return [
