@@ -592,7 +592,8 @@ it('kills also meet the first and the last ack, unless a recovery has to follow'
   const baseline = baselineOf(work([20, 20], 'serial', () => 0));
   const places = (fault: ServiceFault, arm = {}): unknown[] =>
     planSearch(baseline, { ...optionsOf(fault), arm }).trials.map(({ point }) => point.nth);
-  expect(places('killBeforeAck', { redelivery: 'ackWait' })).toEqual([3, 3, 1]);
+  expect(places('killBeforeAck', { redelivery: 'ackWait' })).toEqual([3, 3, 1, 10]);
+  expect(places('killBeforeAck', { recoverWithin: '5s' })).not.toContain(10);
   expect(places('killAfterAck')).toEqual([3, 4, 5, 10]);
   expect(places('killAfterAck', { recoverWithin: '5s' })).toEqual([3, 4, 5]);
 });

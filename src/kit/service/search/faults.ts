@@ -260,7 +260,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: dependency.killUnderWay,
     proof: dependency.withheld,
     happens:
-      'A request to a dependency hangs, and is lost when the service is killed. That is 100 ms after the next ack, term or reply for its message, or else after 5.5 s (`hanging`). ' +
+      'A request to a dependency hangs, and is lost when the service is killed. That is 100 ms after the next ack, term or reply for its message, or else after 5.5 s (`hanging for 5500ms`). HTTP 429 and 5xx do not end it. ' +
       'If no such answer is known to follow the exchange, as outside handlers, two more trials take 100 ms and 1 s. A hang may last twice as long as the slowest handler, if that is longer.',
     shows: 'The request was withheld, and the connections of the service closed.',
     finds: 'It acknowledges or replies without waiting for its write, or after a time-out.',

@@ -10,6 +10,11 @@ import { causeRule, partsOf, sitesIn } from './sites.js';
 /** After these, a message does not come again. */
 export const FINAL_FRAMES: readonly (FaultTrigger | Step['kind'])[] = ['ack', 'term', 'reply'];
 
+/** Whether nobody sends its message again after this step. */
+export function isFinalAnswer({ kind, rejection }: Step): boolean {
+  return FINAL_FRAMES.includes(kind) && rejection !== 'busy';
+}
+
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
   term: 'no service terminated a message',

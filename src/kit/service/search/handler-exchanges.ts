@@ -12,7 +12,7 @@ import {
   withWording,
   type Shape,
 } from './exchange-shapes.js';
-import { FINAL_FRAMES } from './frame-points.js';
+import { FINAL_FRAMES, isFinalAnswer } from './frame-points.js';
 import type { Goal } from './goal.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { deliveryKey } from './paths.js';
@@ -172,7 +172,7 @@ export function handlerGoals(handler: Handler, polls: boolean, where: Where): Go
   const { source, usual, typical, path } = handler;
   const { nth, own, end } = typical;
   const { shapes, isRegular } = patternOf(handler, polls);
-  const confirmedMs = end !== undefined && FINAL_FRAMES.includes(end.kind) ? end.atMs : -Infinity;
+  const confirmedMs = end !== undefined && isFinalAnswer(end) ? end.atMs : -Infinity;
   return shapes.map((shape, at) => {
     const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
     const last = lastWith(handler, at, isRegular ? null : shape);

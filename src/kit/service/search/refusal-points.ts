@@ -77,14 +77,19 @@ function isReplaced({ points: [point] }: Goal, { services, streams }: Baseline):
   );
 }
 
-/** A client reports a time-out differently from a broken connection. Its wait would count toward `recoverWithin`. */
+/**
+ * A client reports a time-out differently from a broken connection. Its wait would count toward `recoverWithin`.
+ * A relay may rightly leave its last retry to later work, so only the same publishes keep their point at the last one.
+ */
 export function alsoOnOpenConnection(find: PointFinder): PointFinder {
   return (setting) => {
-    const goals = find(setting);
-    if ('cause' in goals || setting.options.recoverWithin !== undefined) return goals;
-    const long = goals
-      .map((goal) => ({ ...goal, points: goal.points.slice(0, 1) }))
-      .filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline, 'publishAck'));
+    const found = find(setting);
+    if ('cause' in found || setting.options.recoverWithin !== undefined) return found;
+    const repeated = found.filter(({ points }) =>
+      isOnlyForRepeated(points[0]!, setting.baseline, 'publishAck'),
+    );
+    const goals = found.map((goal) => (repeated.includes(goal) ? goal : withoutLast(goal)));
+    const long = repeated.map(withoutLast);
     // No service can help a duplicate after an outage that outlasts the window.
     const isRemembered = shortWindows(setting.baseline).length === 0;
     return [

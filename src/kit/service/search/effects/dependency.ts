@@ -9,6 +9,7 @@ import type { Dependency } from '../../outside/dependency.js';
 import { messageKey } from '../../proxy/in-hand.js';
 import { inputsIn, type StepKind, type Traffic } from '../../proxy/traffic.js';
 import type { ArmOptions, FaultPoint } from '../fault-point.js';
+import { isFinalAnswer } from '../frame-points.js';
 import { isBeforeWork } from '../holds.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 import { endProcess, type Ending } from './process.js';
@@ -77,7 +78,7 @@ export async function killUnderWay(on: Injection): Promise<Ending> {
 }
 
 /**
- * Returns whether the message has got a final answer from now on. After a nak or an error it comes again, and
+ * Returns a test for a final answer to the message from now on. After a nak or an HTTP error it comes again, and
  * that attempt may rely on the request that hangs. An earlier answer says nothing about this request.
  */
 function confirmationOf({ service, step, parts }: Injection): () => boolean {
@@ -91,7 +92,7 @@ function confirmationOf({ service, step, parts }: Injection): () => boolean {
       .filter((each) => each.handling !== undefined && messageKey(each) === messageKey(step));
     // An ack can also cover earlier messages.
     if (ends.length === 0) return message !== null && message.finishedMs !== null;
-    return ends.some(({ kind, rejection }) => FINAL.includes(kind) && rejection !== 'busy');
+    return ends.some(isFinalAnswer);
   };
 }
 
