@@ -29,7 +29,7 @@ export class Entrances implements AsyncDisposable {
     this.#disturbances = disturbances;
   }
 
-  /** A server alone needs none. Errors: those of openConnection. */
+  /** With a single server, the run's own connection is enough. Errors: those of openConnection. */
   async open(bed: Testbed, signal: AbortSignal): Promise<void> {
     const { servers } = bed.servers;
     for (const { name, url } of servers) {

@@ -164,18 +164,21 @@ export class Recovery {
     return this.#watch.until(() => this.#mark(1));
   }
 
-  /** Waits until each server takes a new connection, and the stream a sample of its load through each. */
-  async everyEntrance(entrances: Entrances): Promise<Obstacle | null> {
-    const { clients } = entrances;
+  /** Waits until each server takes a new connection. */
+  newConnections(entrances: Entrances): Promise<Obstacle | null> {
+    const attempt = async (): Promise<Obstacle | null> => {
+      const refusal = await entrances.refusal();
+      const extent = { parts: ['connections'], amount: THOUSANDTHS };
+      return refusal === null ? null : await this.#watch.unavailable(refusal, extent);
+    };
+    return this.#watch.until(attempt, () => 0);
+  }
+
+  /** Waits until it takes a sample of its load through each server. */
+  async everyEntrance({ clients }: Entrances): Promise<Obstacle | null> {
     const { publisher, ledger } = this.#stream;
     const from = ledger.messages.length;
     const attempt = async (): Promise<Obstacle | null> => {
-      const refusal = await entrances.refusal();
-      if (refusal !== null)
-        return await this.#watch.unavailable(refusal, {
-          parts: ['connections'],
-          amount: THOUSANDTHS,
-        });
       for (const [server, { connection }] of clients) {
         if (
           (await publisher.sample({ sizeMax: this.#sizeMax, entrances: [connection] })) !== null

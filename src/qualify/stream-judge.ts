@@ -271,6 +271,7 @@ export class StreamJudge {
   /** It goes through all servers in turn, unless one of them fails by itself. */
   async #series(): Promise<Obstacle | null> {
     const { entrances } = this.#options;
+    this.#passed(await this.#recovery.newConnections(entrances));
     const isReached = this.#passed(await this.#recovery.everyEntrance(entrances));
     return await this.#recovery.series(isReached ? entrances.connections : []);
   }

@@ -2,7 +2,7 @@
 import { getOrInsert } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
-import { counted, grouped, listed } from '../base/text.js';
+import { counted, duration, grouped, listed } from '../base/text.js';
 import {
   factsOfConfig,
   FULL,
@@ -15,11 +15,13 @@ import {
   retentionOf,
   type StreamConfig,
 } from './config.js';
+import { UNSETTLED_MS } from './disturbances.js';
 import { HEADER_FROM_SIZE } from './ledger.js';
 import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
 import { WORKLOADS } from './workloads/list.js';
+import { MARKER_EXPIRY } from './workloads/time-to-live.js';
 
 const NAMES_SHOWN = 3;
 
@@ -95,7 +97,8 @@ const REMARKS = new Map([
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [CALM_WORK, ' (it failed or paused for a time, without making a stall)'],
-  [SLOW_STEP_DOWN, ' (lockstep had to repeat it for more than 20 s)'],
+  [SLOW_STEP_DOWN, ` (lockstep had to repeat it for more than ${duration(UNSETTLED_MS.after, 0)})`],
+  [MARKER_EXPIRY, ' (none was seen to be overdue, or a limit can have removed it first)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
@@ -126,7 +129,7 @@ export const SKIPPABLE = {
   lastValues: 'the last values of the load',
   removalsWithinLimits: 'the removals within the limits',
 } as const;
-/** What went wrong in a run, with an excuse. No other run makes up for that. */
+/** What went wrong in a run, or can have, with an excuse. No other run makes up for that. */
 const EXCUSED = [
   OVERTAKEN,
   SKIPPED,
@@ -141,6 +144,7 @@ const EXCUSED = [
 /** The checks that one run can make for another. */
 const CHECKS: readonly string[] = [
   ...Object.values(SKIPPABLE),
+  MARKER_EXPIRY,
   MIXED_KINDS,
   MIXED_LEADER,
   BACKLOG,

@@ -22,7 +22,7 @@ export interface Group {
   askToStepDown(): Promise<void>;
   /**
    * Called after each request that can have acted, with its time and that of the first, in milliseconds since 1970.
-   * A repeat to a leader that was never seen to leave is none, because it would excuse the hang of that leader.
+   * A repeat is not reported if each look since the last request has shown that leader, because it would excuse its hang.
    */
   onAsked?(atMs: number, firstMs: number): void;
 }

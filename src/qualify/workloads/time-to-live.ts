@@ -9,6 +9,7 @@ import { discardsOld } from '../../verify/retention.js';
 import { factsOfConfig } from '../config.js';
 import type { Published } from '../ledger.js';
 import { CLOCK_SLACK_MS, configsIn, EXPIRY_GRACE_MS } from '../limits.js';
+import { newestMarkers } from '../markers.js';
 import { Deck } from './deck.js';
 import { ownSubject, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
@@ -18,7 +19,7 @@ const LONG_SECONDS = 1_000_000;
 /** Servers raise a message's time to that of their delete markers, unless a subject keeps only one message. */
 const MARKER_NS_MAX = 30e9;
 const LONE = 'ttl';
-const MARKER_EXPIRY = 'the expiry of delete markers';
+export const MARKER_EXPIRY = 'the expiry of delete markers';
 
 export const timeToLive: Workload = {
   topic: 'message TTLs',
@@ -41,10 +42,10 @@ class TimeToLive implements Client {
   #kind: string | undefined;
   /** The times that only the first step after the faults has, until it succeeds. */
   readonly #unproved = new Set(SECONDS.slice(1));
-  /** The acknowledged message that is alone on its subject. */
-  #lone: Published | undefined;
-  /** The latest reading, and whether the marker of that message was gone or overdue in it. */
-  #reading: { seen: Seen; isMarkerOver: boolean } | undefined;
+  /** The subject that only the first acknowledged message has. */
+  #loneSubject: string | undefined;
+  /** The latest reading, and whether its marker was overdue in it. */
+  #reading: { seen: Seen; isMarkerOverdue: boolean } | undefined;
 
   constructor(context: Context) {
     this.#context = context;
@@ -52,7 +53,7 @@ class TimeToLive implements Client {
   }
 
   get untested(): string[] {
-    return this.#markerMs > 0 && this.#reading?.isMarkerOver !== true ? [MARKER_EXPIRY] : [];
+    return this.#markerMs > 0 && this.#reading?.isMarkerOverdue !== true ? [MARKER_EXPIRY] : [];
   }
 
   releasedMs(_seq: number, message: Published | null): number {
@@ -80,7 +81,7 @@ class TimeToLive implements Client {
   /** The ledger shows a message that went too early, and `isSpent` one that stays. */
   audit(seen: Seen): [] {
     if (this.#reading?.seen !== seen)
-      this.#reading = { seen, isMarkerOver: this.#isMarkerOver(seen) };
+      this.#reading = { seen, isMarkerOverdue: this.#isMarkerOverdue(seen) };
     return [];
   }
 
@@ -88,19 +89,17 @@ class TimeToLive implements Client {
     return maxOf(this.#context.configs().map(markerMsOf));
   }
 
-  #isMarkerOver({ markers, held }: Seen): boolean {
-    const lone = this.#lone;
-    if (lone === undefined || held.has(lone.seq!)) return false;
-    const marker = [...markers.values()].find(({ subject }) => subject === lone.subject);
-    if (marker !== undefined)
-      return (marker.storedMs ?? Infinity) + this.#markerMs + EXPIRY_GRACE_MS < Date.now();
-    // Such a limit can have removed the message or its marker first.
-    return !this.#context.configs().some((each) => discardsOld(factsOfConfig(each)));
+  #isMarkerOverdue({ markers }: Seen): boolean {
+    const marker = markers.get(newestMarkers(markers).get(this.#loneSubject ?? null) ?? 0);
+    const isOverdue =
+      (marker?.storedMs ?? Infinity) + this.#markerMs + EXPIRY_GRACE_MS < Date.now();
+    // Such a limit can have removed it first.
+    return isOverdue && !this.#context.configs().some((each) => discardsOld(factsOfConfig(each)));
   }
 
   async #step(): Promise<string | null> {
     if (this.#context.disturbances.areOn) {
-      const needsLone = this.#lone === undefined && this.#markerMs > 0;
+      const needsLone = this.#loneSubject === undefined && this.#markerMs > 0;
       return await (needsLone ? this.#send(SECONDS[0]!, LONE) : this.#send(this.#seconds.draw()));
     }
     for (const seconds of this.#unproved) {
@@ -118,7 +117,7 @@ class TimeToLive implements Client {
     const { message, failure } = await publisher.send(subject, { 'Nats-TTL': `${seconds}s` });
     if (seconds !== LONG_SECONDS) this.#shortLived.set(message, seconds);
     if (failure === null) this.confirmed++;
-    if (failure === null && token === LONE) this.#lone = message;
+    if (failure === null && token === LONE) this.#loneSubject = subject;
     return failure;
   }
 }

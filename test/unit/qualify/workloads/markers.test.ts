@@ -64,13 +64,12 @@ it.each([
 });
 
 it.each([
-  ['is overdue', { storedMs: 0 }, {}, true],
-  ['is young', { storedMs: Date.now() + 3_600_000 }, {}, false],
-  ['has not come', { isHeld: true }, {}, false],
-  ['is gone', {}, {}, true],
-  ['may have met a limit', {}, { max_msgs: 5 }, false],
-])('the marker of a lone message that %s', async (_, state, config, isTested) => {
-  const { storedMs, isHeld } = state as { storedMs?: number; isHeld?: boolean };
+  ['is overdue', [0], {}, true],
+  ['is young', [Date.now() + 3_600_000], {}, false],
+  ['has a young successor', [0, Date.now() + 3_600_000], {}, false],
+  ['was never read', [], {}, false],
+  ['may have met a limit', [0], { max_msgs: 5 }, false],
+])('the marker of a lone message that %s', async (_, timesMs, config, isTested) => {
   const context = contextOf({ config });
   Object.assign(context.disturbances, { areOn: true });
   const client = timeToLive.clientOf(context);
@@ -79,8 +78,7 @@ it.each([
   expect(later.map(({ subject }) => subject)).not.toContain(lone!.subject);
   await client.audit({
     ...SEEN,
-    held: new Map(isHeld === true ? [[6, lone!]] : []),
-    markers: new Map(storedMs === undefined ? [] : [[7, { subject: lone!.subject, storedMs }]]),
+    markers: new Map(timesMs.map((storedMs, at) => [7 + at, { subject: lone!.subject, storedMs }])),
   });
   expect(client.untested).toEqual(isTested ? [] : ['the expiry of delete markers']);
 });
