@@ -23,6 +23,7 @@ const FLAGS = [
   'dueAtStart',
   'staysOpen',
   'orderly',
+  'pastAnswer',
   'idleClose',
 ] as const;
 
@@ -68,6 +69,8 @@ export function checkPoint(point: FaultPoint): void {
     if (fault !== 'killBeforeDependencyRequest')
       throw ruleError('arm', "hangsFor needs fault: 'killBeforeDependencyRequest'");
   }
+  if (point.pastAnswer === true && point.hangsFor === undefined)
+    throw ruleError('arm', "pastAnswer needs hangsFor, such as '5s'");
   for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');

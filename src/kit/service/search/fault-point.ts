@@ -131,6 +131,8 @@ export interface FaultPoint {
   readonly idleClose?: boolean;
   /** Of `killBeforeDependencyRequest`: for up to this time, the kill waits for the next ack, term or reply for its message. It comes 100 ms after that. Default: it does not wait. */
   readonly hangsFor?: string;
+  /** With `hangsFor`: no answer ends that wait. Default false. */
+  readonly pastAnswer?: boolean;
   /** Of `dependencyOutage` at an exchange: the dependency does the work, and goes away before or after its response. Default: it never gets the request. */
   readonly begins?: 'beforeResponse' | 'afterResponse';
 }

@@ -10,6 +10,7 @@ import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
 import { killUntilDue, whileDue } from './effects/due-at-start.js';
 import { cutOff, outlasted } from './effects/partition.js';
+import { hungUntilTheKill, killUnderWay } from './effects/hang.js';
 import * as ending from './effects/process.js';
 import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
@@ -257,12 +258,14 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     withholds: 'request',
     hits: 'process',
     points: atDependencyRequests,
-    effect: dependency.killUnderWay,
-    proof: dependency.withheld,
+    effect: killUnderWay,
+    proof: hungUntilTheKill,
     happens:
       'A request to a dependency hangs, and is lost when the service is killed. That is 100 ms after the next ack, term or reply for its message, or else after 5.5 s (`hanging for 5500ms`). HTTP 429 and 5xx do not end it. ' +
+      'If an answer ended it, one more trial hangs for the whole time (`past the answer`). If that answer, a nak or an error took more than 100 ms, another ends halfway to it. ' +
       'If no such answer is known to follow the exchange, as outside handlers, two more trials take 100 ms and 1 s. A hang may last twice as long as the slowest handler, if that is longer.',
-    shows: 'The request was withheld, and the connections of the service closed.',
+    shows:
+      'The request was withheld, and the connections of the service closed. A pass says how long it hung.',
     finds: 'It acknowledges or replies without waiting for its write, or after a time-out.',
   }),
   killBeforeDependencyResponse: row({

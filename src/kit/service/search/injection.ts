@@ -84,6 +84,8 @@ export interface Proof {
   readonly deliveries?: readonly string[];
   /** How long the handler took, if it was done too soon. */
   readonly handlerMs?: number;
+  /** What the service did calls for further trials, each at this point with these fields. */
+  readonly further?: readonly Partial<FaultPoint>[];
 }
 
 export function proved(text: string, notTested: readonly string[] = []): Proof {

@@ -41,6 +41,7 @@ export function pointText(point: FaultPoint): string {
     point.begins === 'beforeResponse' && 'before the response',
     point.begins === 'afterResponse' && 'after the response',
     point.hangsFor !== undefined && `hanging for ${point.hangsFor}`,
+    point.pastAnswer === true && 'past the answer',
     point.orderly === true && 'orderly close',
     point.idleClose === true && 'idle close',
   ];

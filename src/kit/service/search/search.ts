@@ -91,6 +91,8 @@ const REPEATED_TRIAL_MAX_MS = 60_000;
 /** A trial, and the servers on which it ran. */
 interface PlacedRun extends TrialRun {
   readonly servers: SharedServers;
+  /** The passed trials of the same point that came before it. */
+  readonly earlier?: readonly TrialRun[];
 }
 
 /** @internal */
@@ -163,7 +165,12 @@ export class Search {
     const runs = plan === null ? [] : await this.#tryAll(lanes, plan.trials, baseline!);
     const coverage = new Coverage(baseline, plan, { ...this.#planOptions, ignore: this.#ignore });
     coverage.add(first, null);
-    for (const [at, run] of runs.entries()) coverage.add(run, plan!.trials[at]!.goal);
+    for (const [at, run] of runs.entries()) {
+      const { goal } = plan!.trials[at]!;
+      // None of them can take the place of another.
+      for (const [nth, each] of [...(run.earlier ?? []), run].entries())
+        coverage.add(each, nth === 0 ? goal : { ...goal });
+    }
     const last = runs.at(-1) ?? { ...first, servers };
     const failure = last.failure && (await this.#repeat(last, baseline));
     const { decision, trials, omitted, notTested } = coverage;
@@ -232,8 +239,29 @@ export class Search {
     return runs;
   }
 
-  /** Tries other ways until a trial fails, or its fault has made its situation. */
+  /** Also runs the further trials that the first one calls for, while they pass. */
   async #tryPoint(
+    servers: SharedServers,
+    setup: TrialSetup,
+    planned: PlannedTrial,
+    baseline: Baseline,
+    isAlone: boolean,
+  ): Promise<PlacedRun> {
+    let run = await this.#untilProved(servers, setup, planned, baseline, isAlone);
+    const { point } = run.trial;
+    const earlier: TrialRun[] = [];
+    for (const fields of run.proof?.further ?? []) {
+      if (run.failure !== null) break;
+      earlier.push(run);
+      setup.progress.ended(run, 'one of several');
+      const next = { ...planned, point: { ...point!, ...fields } };
+      run = await this.#untilProved(servers, setup, next, baseline, isAlone);
+    }
+    return { ...run, earlier };
+  }
+
+  /** Tries other ways until a trial fails, or its fault has made its situation. */
+  async #untilProved(
     servers: SharedServers,
     setup: TrialSetup,
     planned: PlannedTrial,

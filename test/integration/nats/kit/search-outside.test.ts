@@ -44,7 +44,11 @@ async function send(nats: NatsFixture, client: Client, env: object): Promise<voi
 function testOf(client: Client, MISTAKE = ''): SearchedTest {
   return async ({ nats }) => {
     await using store = await openStore();
-    await send(nats, client, { MISTAKE, DB: await nats.dependency(store.url) });
+    await send(nats, client, {
+      MISTAKE,
+      MARKS: join(nats.dir, 'marks'),
+      DB: await nats.dependency(store.url),
+    });
     await nats.settled({ quiet: '500ms' });
     expect(store.keys.filter((key) => IDS.includes(key)).sort()).toEqual(IDS);
   };
@@ -80,6 +84,18 @@ onServers('the search outside NATS', () => {
         'stream',
         'takes a running write for a done one',
         'delivery 2',
+      ],
+      [
+        'killBeforeDependencyRequest',
+        'stream',
+        'marks its write as done while it repeats it',
+        "hangsFor: '",
+      ],
+      [
+        'killBeforeDependencyRequest',
+        'stream',
+        'forgets a job at its time-out',
+        'pastAnswer: true',
       ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],

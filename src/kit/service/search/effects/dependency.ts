@@ -3,24 +3,18 @@ import { setImmediate } from 'node:timers/promises';
 import { counted, duration, listed } from '../../../../base/text.js';
 import { sumOf } from '../../../../base/collections.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
-import { passes, poll } from '../../../../io/waits.js';
+import { passes } from '../../../../io/waits.js';
 import { timestamp } from '../../clock.js';
 import type { Dependency } from '../../outside/dependency.js';
-import { messageKey } from '../../proxy/in-hand.js';
 import { inputsIn, type StepKind, type Traffic } from '../../proxy/traffic.js';
-import type { ArmOptions, FaultPoint } from '../fault-point.js';
-import { isFinalAnswer } from '../frame-points.js';
+import type { ArmOptions } from '../fault-point.js';
 import { isBeforeWork } from '../holds.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
-import { endProcess, type Ending } from './process.js';
 
 /** Longer than the quick retries of most frameworks. */
 const OUTAGE = '5s';
 /** A client has seen the close by then, unless it does not look. */
 const CLOSED_WITHIN_MS = 200;
-/** By then a quick handler that does not await its request has confirmed its message, and that has reached the server. */
-const UNDER_WAY_MS = 100;
-const LOOK_EVERY_MS = 10;
 /** After these steps nobody sends the message again. */
 const FINAL: readonly StepKind[] = ['ack', 'term', 'reply', 'message'];
 
@@ -36,10 +30,6 @@ interface Outage extends IdleClose {
   /** How many messages the service had in hand or received during it. */
   readonly messages: number;
   readonly isRefusing: boolean;
-}
-
-export function hangMsOf({ hangsFor }: FaultPoint): number {
-  return hangsFor === undefined ? 0 : parsePositiveDuration('hangsFor', hangsFor);
 }
 
 export function outageMsOf({ outageFor = OUTAGE }: ArmOptions): number {
@@ -60,40 +50,6 @@ export function breakExchange({ service, exchange, point, parts }: Injection): P
   };
   parts.faults.add(injection, parts.traffic.lastAcked);
   return Promise.resolve({ endedMs: Date.now() });
-}
-
-/**
- * The request is still on its way when the machine of the service crashes.
- *
- * @internal
- */
-export async function killUnderWay(on: Injection): Promise<Ending> {
-  const { exchange, point, parts } = on;
-  exchange!.ending = 'hang';
-  const isConfirmed = confirmationOf(on);
-  const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
-  await poll(pace, () => isConfirmed() || parts.signal.aborted);
-  await passes(UNDER_WAY_MS, parts.signal);
-  return await endProcess('SIGKILL', on);
-}
-
-/**
- * Returns a test for a final answer to the message from now on. After a nak or an HTTP error it comes again, and
- * that attempt may rely on the request that hangs. An earlier answer says nothing about this request.
- */
-function confirmationOf({ service, step, parts }: Injection): () => boolean {
-  if (step === null) return () => false;
-  const message = service.proxies.observer.process.inHand.find(step);
-  const { steps } = parts.traffic;
-  const from = steps.length;
-  return () => {
-    const ends = steps
-      .slice(from)
-      .filter((each) => each.handling !== undefined && messageKey(each) === messageKey(step));
-    // An ack can also cover earlier messages.
-    if (ends.length === 0) return message !== null && message.finishedMs !== null;
-    return ends.some(isFinalAnswer);
-  };
 }
 
 /** @internal */

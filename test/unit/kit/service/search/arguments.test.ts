@@ -43,11 +43,12 @@ it.each([{ fault: 'loseDependencyResponse' }, { exchange: undefined }, { begins:
   },
 );
 
-it.each([{ fault: 'loseDependencyRequest' }, { hangsFor: 'long' }])(
-  'hangsFor is refused with %o',
-  (change) => {
-    const point = { fault: 'killBeforeDependencyRequest', hangsFor: '1s' } as const;
-    expect(() => checkPoint(point)).not.toThrow();
-    expect(() => checkPoint({ ...point, ...change } as never)).toThrow('hangsFor');
-  },
-);
+it.each([
+  { fault: 'loseDependencyRequest' },
+  { hangsFor: 'long' },
+  { hangsFor: undefined, pastAnswer: true },
+])('hangsFor is refused with %o', (change) => {
+  const point = { fault: 'killBeforeDependencyRequest', hangsFor: '1s' } as const;
+  expect(() => checkPoint(point)).not.toThrow();
+  expect(() => checkPoint({ ...point, ...change } as never)).toThrow('hangsFor');
+});

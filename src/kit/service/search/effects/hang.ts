@@ -1,0 +1,81 @@
+/** A request to a dependency is still on its way when the machine of the service crashes. */
+import { duration } from '../../../../base/text.js';
+import { parsePositiveDuration } from '../../../../base/units.js';
+import { passes, poll } from '../../../../io/waits.js';
+import { timestamp } from '../../clock.js';
+import { messageKey } from '../../proxy/in-hand.js';
+import type { TimedStep } from '../../proxy/traffic.js';
+import type { FaultPoint } from '../fault-point.js';
+import { isFinalAnswer } from '../frame-points.js';
+import type { Injection, Proof } from '../injection.js';
+import { withheld } from './dependency.js';
+import { endProcess, type Ending } from './process.js';
+
+/** By then a quick handler that does not await its request has confirmed its message, and that has reached the server. */
+const UNDER_WAY_MS = 100;
+const LOOK_EVERY_MS = 10;
+/** At this part of the time that it took to answer, a service has not repeated its request yet. */
+const BEFORE_THE_RETRY = 0.5;
+
+interface Hang extends Ending {
+  readonly hungMs: number;
+  /** How long it took the service to end an attempt at its message; null: it ended none. */
+  readonly endedAfterMs: number | null;
+  /** Whether a final answer has ended the hang. */
+  readonly wasCutShort: boolean;
+}
+
+export function hangMsOf({ hangsFor }: FaultPoint): number {
+  return hangsFor === undefined ? 0 : parsePositiveDuration('hangsFor', hangsFor);
+}
+
+/**
+ * After a nak or an HTTP error the message comes again, and that attempt may rely on the request that hangs.
+ * An answer from before the request says nothing about it.
+ *
+ * @internal
+ */
+export async function killUnderWay(on: Injection): Promise<Hang> {
+  const { exchange, service, step, point, parts } = on;
+  exchange!.ending = 'hang';
+  const beganMs = timestamp();
+  const message = step && service.proxies.observer.process.inHand.find(step);
+  const { steps } = parts.traffic;
+  const from = steps.length;
+  const isEnd = (each: TimedStep): boolean =>
+    step !== null && each.handling !== undefined && messageKey(each) === messageKey(step);
+  const isAnswered = (): boolean => {
+    const ends = steps.slice(from).filter(isEnd);
+    // An ack can also cover earlier messages.
+    return ends.length === 0 ? (message?.finishedMs ?? null) !== null : ends.some(isFinalAnswer);
+  };
+  const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
+  const wasCutShort = await poll(
+    pace,
+    () => (point.pastAnswer !== true && isAnswered()) || parts.signal.aborted,
+  );
+  const endedMs = message?.finishedMs ?? steps.slice(from).find(isEnd)?.atMs;
+  await passes(UNDER_WAY_MS, parts.signal);
+  const seen = { hungMs: timestamp() - beganMs, wasCutShort };
+  const endedAfterMs = endedMs === undefined ? null : endedMs - beganMs;
+  return { ...(await endProcess('SIGKILL', on)), ...seen, endedAfterMs };
+}
+
+/**
+ * A service that went on in spite of the hang has left two moments untried: before it did, since it may have
+ * repeated the request by then, and long after its answer, when a time-out of the request has fired.
+ *
+ * @internal
+ */
+export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
+  const proof = withheld(hang, on);
+  if (proof.miss !== null || on.point.hangsFor === undefined) return proof;
+  const earlierMs = Math.floor(BEFORE_THE_RETRY * (hang.endedAfterMs ?? 0)) - UNDER_WAY_MS;
+  const further = [
+    ...((hang.endedAfterMs ?? 0) > UNDER_WAY_MS
+      ? [{ hangsFor: `${Math.max(1, earlierMs)}ms` }]
+      : []),
+    ...(hang.wasCutShort ? [{ pastAnswer: true }] : []),
+  ];
+  return { ...proof, text: `${proof.text}, after ${duration(hang.hungMs)}`, further };
+}
