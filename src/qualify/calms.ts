@@ -3,14 +3,21 @@ import { UNSETTLED_MS, type Disturbances } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Duty } from './duties.js';
 import { AFTERMATH_MS, hasPaused, lapsesOf, partsIn, removalsIn } from './lapses.js';
 import type { TestedStream } from './stream.js';
-import { CALM_WORK } from './untested.js';
+import { CALM_WORK, SLOW_FAULT } from './untested.js';
 
 /** Call it after the checks, which belong to the last calm. */
 export function untestedInCalms(stream: TestedStream, disturbances: Disturbances): string[] {
   const { beganMs, overMs } = disturbances;
   const duties = dutiesOf(stream, removalsIn(stream));
   const { load, copying, workloads, updates } = duties;
-  const all = [...load, ...copying, ...workloads, ...updates, ...duties.consumers(null)];
+  const all = [
+    load,
+    copying,
+    duties.seenCopying(),
+    workloads,
+    updates,
+    duties.consumers(null),
+  ].flat();
   const calms = disturbances.calmsOf([stream, ...stream.origins].map(({ name }) => name));
   const hasFailed = calms.some((calm) => {
     const fromMs = calm.fromMs === beganMs ? beganMs : calm.fromMs + UNSETTLED_MS.after;
@@ -25,7 +32,7 @@ export function untestedInCalms(stream: TestedStream, disturbances: Disturbances
         lapsesOf(part, span, stream).length > 0 || hasPaused(whileDue(part, overMs), fromMs),
     );
   });
-  return hasFailed ? [CALM_WORK] : [];
+  return [...(hasFailed ? [CALM_WORK] : []), ...(disturbances.hadSlowAttempt ? [SLOW_FAULT] : [])];
 }
 
 /** Messages are rare after the load, so a wait counts then only if its message is known to have stayed. */

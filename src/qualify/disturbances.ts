@@ -106,6 +106,11 @@ export class Disturbances {
     this.#attempts.push(span);
   }
 
+  /** Whether such requests went on for longer than a fault's usual aftermath. They excuse that time for all streams. */
+  get hadSlowAttempt(): boolean {
+    return this.#attempts.some(({ fromMs, untilMs }) => untilMs - fromMs > UNSETTLED_MS.after);
+  }
+
   /** A fault begins to keep what is sent, and delivers it when it ends. */
   hold(id: string, fromMs: number): void {
     this.#holds.set(id, { fromMs, untilMs: Infinity });

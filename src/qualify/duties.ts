@@ -55,6 +55,8 @@ export interface Duties {
   /** The load that owes nothing to the servers which are away, and its share through each other one. */
   loadIn(outage: Outage): Duty[];
   readonly copying: readonly Duty[];
+  /** The same, but only a message that was seen there is progress. A reader can stall by itself, so this proves no stall. */
+  seenCopying(): Duty[];
   readonly workloads: readonly Duty[];
   readonly updates: readonly Duty[];
   /**
@@ -88,6 +90,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
         return loadOf(stream, sent, answered, true);
       },
       copying: [],
+      seenCopying: () => [],
       workloads: workloadsOf(stream, own),
       updates,
       consumers: () => consumersOf(stream, stored, removedMs),
@@ -111,6 +114,14 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     isSteady: due.length > 0,
     endsWithLoad,
   };
+  const seenCopying = (): Duty[] => {
+    const held = [...stream.watch.held].sort((one, other) => one - other);
+    if (isKept || held.length === 0) return [];
+    const heldUpTo = (last = 0): number => countBelow(held, last + 1);
+    const seen = advances.filter(({ last }, at) => heldUpTo(last) > heldUpTo(lasts[at - 1]));
+    const progressMs = [...seen.map(({ atMs }) => atMs), blockedMs];
+    return [{ ...copying, attempts: owed(due, progressMs, () => false) }];
+  };
   const consumers = (leadMs: number | null): Duty[] => {
     const heldMs = (seq = Infinity): number =>
       leadMs === null ? 0 : (advances[countBelow(lasts, seq)]?.atMs ?? Infinity) - leadMs;
@@ -128,7 +139,15 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
   const wasBehindAt = (untilMs: number): boolean =>
     isKept && mayLagAfter({ fromMs: -Infinity, untilMs });
   const noClients = { load: [], loadByServer: () => [], loadIn: () => [], workloads: [] };
-  return { ...noClients, copying: [copying], updates, consumers, wasBehindAt, mayLagAfter };
+  return {
+    ...noClients,
+    copying: [copying],
+    seenCopying,
+    updates,
+    consumers,
+    wasBehindAt,
+    mayLagAfter,
+  };
 }
 
 /** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */

@@ -20,6 +20,8 @@ type Situation = Pick<Disturbances, 'partitions' | 'absent' | 'isMixed'>;
 
 export class Entrances implements AsyncDisposable {
   readonly #clients = new Map<string, JetStreamAdmin>();
+  /** Those from after the faults. What a fault has broken may show only on an old connection, or only on a new one. */
+  readonly #fresh = new Map<string, JetStreamAdmin>();
   readonly #disturbances: Situation;
   /** For the servers that have not taken a further connection yet. */
   readonly #dials = new Map<string, () => Promise<JetStreamAdmin>>();
@@ -48,7 +50,9 @@ export class Entrances implements AsyncDisposable {
   async #dial(): Promise<string | null> {
     for (const [server, dial] of this.#dials) {
       try {
+        // The first may leave something behind that keeps the next one out.
         await (await dial())[Symbol.asyncDispose]();
+        this.#fresh.set(`a new connection to ${server}`, await dial());
       } catch (error) {
         return `${server} takes no new connection (${toErrorData(error).message})`;
       }
@@ -57,13 +61,13 @@ export class Entrances implements AsyncDisposable {
     return null;
   }
 
-  /** By server. */
+  /** By their names in a finding. */
   get clients(): Map<string, JetStreamAdmin> {
-    return new Map(this.#clients);
+    return new Map([...this.#clients, ...this.#fresh]);
   }
 
   get connections(): Entrance[] {
-    return Array.from(this.#clients.values(), ({ connection }) => connection);
+    return Array.from(this.clients.values(), ({ connection }) => connection);
   }
 
   /** Those that share the load now. The run's own connection stays, so that a frozen server can get writes. */
@@ -76,6 +80,6 @@ export class Entrances implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return disposeAll(this.#clients.values());
+    return disposeAll(this.clients.values());
   }
 }

@@ -18,12 +18,11 @@ import type { ClusterMonitor } from '../testbed/monitor.js';
 import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
-import { UNSETTLED_MS, type Absence, type Disturbances } from './disturbances.js';
+import type { Absence, Disturbances } from './disturbances.js';
 import { MixedLeaders } from './mixed-leaders.js';
 import { untilWorkingInOutage } from './outages.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import type { TestedStream } from './stream.js';
-import { SLOW_STEP_DOWN } from './untested.js';
 import { untilWorking } from './upgrade-wait.js';
 
 /** How long a fault that is due waits for its target, and a step-down for another leader. */
@@ -120,10 +119,8 @@ export class FaultSchedule {
         consumersOf: (name) =>
           isReplicated(name) ? streams.get(name)!.consumers.map((each) => each.name) : [],
         update: (fault, changes) => this.#update(this.#progress.get(fault.id)!, changes),
-        onAsked: (name, atMs, firstMs) => {
-          disturbances.upset(`request ${name} ${atMs}`, atMs, false, { streams: [name] });
-          if (atMs - firstMs > UNSETTLED_MS.after) streams.get(name)!.untested.push(SLOW_STEP_DOWN);
-        },
+        onAsked: (name, atMs) =>
+          disturbances.upset(`request ${name} ${atMs}`, atMs, false, { streams: [name] }),
       }),
       // Progress is required only after the faults.
       budget: null,
@@ -394,8 +391,10 @@ export class FaultSchedule {
         bed.serverOf(each),
       );
       if (outcome.kind === 'partition') disturbances.partitions.add(id);
+      // Each request that counts is on record, and a later one must not split a hang that the new leader has ended.
+      const isSeenNow = outcome.kind === 'stepDown' || outcome.kind === 'consumerStepDown';
       if (upsets(progress.fault))
-        disturbances.upset(id, fromMs, lasts(outcome), {
+        disturbances.upset(id, isSeenNow ? Date.now() : fromMs, lasts(outcome), {
           streams: scopeOf(progress.fault),
           absence: absenceOf(progress),
         });

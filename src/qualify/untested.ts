@@ -60,7 +60,7 @@ export const DRAINING = 'faults without a backlog';
 export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const CALM_WORK = 'some work without a fault';
-export const SLOW_STEP_DOWN = 'work during a step-down';
+export const SLOW_FAULT = 'some checks during a fault';
 export const UNCONFIRMED = 'a difference in one reading';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
@@ -97,7 +97,10 @@ const REMARKS = new Map([
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [CALM_WORK, ' (it failed or paused for a time, without making a stall)'],
-  [SLOW_STEP_DOWN, ` (lockstep had to repeat it for more than ${duration(UNSETTLED_MS.after, 0)})`],
+  [
+    SLOW_FAULT,
+    ` (one took more than ${duration(UNSETTLED_MS.after, 0)} to happen, and excuses that time)`,
+  ],
   [MARKER_EXPIRY, ' (none was seen to be overdue, or a limit can have removed it first)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
@@ -136,7 +139,7 @@ const EXCUSED = [
   REPEATED,
   EARLY_LOSS,
   CALM_WORK,
-  SLOW_STEP_DOWN,
+  SLOW_FAULT,
   UNCONFIRMED,
   MIXED_WORK,
   OUTAGES.failing,

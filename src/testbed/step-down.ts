@@ -21,10 +21,10 @@ export interface Group {
   leader(): Promise<string | null | false> | string | null;
   askToStepDown(): Promise<void>;
   /**
-   * Called after each request that can have acted, with its time and that of the first, in milliseconds since 1970.
+   * Called after each request that can have acted, with its time in milliseconds since 1970.
    * A repeat is not reported if each look since the last request has shown that leader, because it would excuse its hang.
    */
-  onAsked?(atMs: number, firstMs: number): void;
+  onAsked?(atMs: number): void;
 }
 
 export interface Patience {
@@ -60,11 +60,10 @@ export async function moveLeader(group: Group, patience: Patience): Promise<numb
   let asked: Request | null = null;
   let seen = 'no leader';
   let pauseMs = ASK_AGAIN_MS;
-  let firstMs: number | undefined;
   /** Whether the server that was last reported as asked has led at each look since then. */
   let hasStayed = false;
   const onAsked = (atMs: number): void => {
-    if (!hasStayed) group.onAsked?.(atMs, (firstMs ??= atMs));
+    if (!hasStayed) group.onAsked?.(atMs);
     hasStayed = true;
   };
   do {

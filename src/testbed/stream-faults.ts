@@ -24,7 +24,7 @@ export interface StreamFaultsOptions {
   readonly consumersOf: (stream: string) => readonly string[] | Promise<readonly string[]>;
   readonly update: (fault: FaultPlan, changes: Json) => Promise<boolean>;
   /** Called after each request for a step-down that can have acted. One fault may need many. */
-  readonly onAsked?: (stream: string, atMs: number, firstMs: number) => void;
+  readonly onAsked?: (stream: string, atMs: number) => void;
 }
 
 export class StreamFaults implements FaultedStreams {
@@ -65,7 +65,7 @@ export class StreamFaults implements FaultedStreams {
         name,
         leader: async () => this.#leaderIn(await ask((admin) => admin.streamInfo(name)), name),
         askToStepDown: () => ask((admin) => admin.stepDown(name, preferred)),
-        onAsked: (atMs, firstMs) => onAsked?.(name, atMs, firstMs),
+        onAsked: (atMs) => onAsked?.(name, atMs),
       });
     }
     return await this.#moveLeaders(groups, context);
@@ -82,7 +82,7 @@ export class StreamFaults implements FaultedStreams {
           name: `consumer ${name} of ${stream}`,
           leader: async () => this.#leaderIn(await info(), stream),
           askToStepDown: () => ask((admin) => admin.stepDownConsumer(stream, name)),
-          onAsked: (atMs, firstMs) => onAsked?.(stream, atMs, firstMs),
+          onAsked: (atMs) => onAsked?.(stream, atMs),
         });
       }
     }

@@ -5,11 +5,12 @@ import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import { isAwaited, isWorking, noteUnmet } from '../../../src/qualify/mixed-versions.js';
+import { untestedInCalms } from '../../../src/qualify/calms.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
 import { Stays } from '../../../src/qualify/stays.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
-import { MIXED_KINDS, MIXED_WORK } from '../../../src/qualify/untested.js';
+import { CALM_WORK, SLOW_FAULT, MIXED_KINDS, MIXED_WORK } from '../../../src/qualify/untested.js';
 import { untilWorking } from '../../../src/qualify/upgrade-wait.js';
 import { NOTHING_TO_REMOVE } from '../../../src/qualify/workloads/deletes.js';
 
@@ -139,6 +140,7 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
     watch: {
       stays: new Stays(),
+      held: new Set(),
       sightings: new Map([
         [
           'n1',
@@ -242,6 +244,26 @@ it.each([
 ])('a mirror with %j that only skips is stuck: %s', (limits, isStuck) => {
   const symptoms = symptomsOf('mirror', { pause: [0, 0], reported: 0, limits });
   expect(symptoms.includes('stuck')).toBe(isStuck);
+});
+
+it.each([
+  [5, [CALM_WORK]],
+  [150, []],
+])('a mirror that keeps old messages, and is read up to %i, names %j', (length, topics) => {
+  const [stream] = runOf('mirror', { pause: [0, 0] });
+  Object.assign(stream.origin!, { mayLackMessages: true });
+  for (let seq = 1; seq <= length; seq++) stream.watch.held.add(seq);
+  const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
+  expect(untestedInCalms(stream, disturbances)).toEqual(topics);
+});
+
+it.each([
+  [5_000, []],
+  [25_000, [SLOW_FAULT]],
+])('a fault that takes %i ms to happen names %j', (untilMs, topics) => {
+  const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
+  disturbances.attempt({ fromMs: 0, untilMs });
+  expect(untestedInCalms(runOf('load', { pause: [0, 0] })[0], disturbances)).toEqual(topics);
 });
 
 it('work that is not tried is named', () => {
