@@ -1494,6 +1494,23 @@ describe('the result', () => {
     expect(coverage.notTested).toContain('killBeforeTerm (term 3), which was not reached');
   });
 
+  it('names the planned point that has no trial, beside one at the first message', () => {
+    const options = { ...optionsOf('killBeforeAck'), ignore: [] };
+    const baseline = baselineOf(work([20, 20], 'serial', () => 0));
+    const plan = planSearch(baseline, options);
+    const coverage = new Coverage(baseline, plan, options);
+    for (const { point, goal } of plan.trials) {
+      const trial = {
+        point: { ...point, nth: point.nth === 10 ? 1 : point.nth },
+        outcome: 'passed',
+      } as Trial;
+      coverage.add({ trial, proof: proved(''), failure: null, baseline: null }, goal);
+    }
+    expect(coverage.notTested.filter((each) => each.includes('not reached'))).toEqual([
+      expect.stringContaining('ack 10'),
+    ]);
+  });
+
   it.each([[[1, 3]], [[2, 3]]])('names the last of the points %j, if that was missed', (nths) => {
     const coverage = new Coverage(baselineOf(slow), null, {
       ...optionsOf('killAfterAck'),

@@ -385,7 +385,13 @@ export class Coverage {
       const own = this.#results.filter(
         (each) => each.goal === goal && each.trial.point!.nth === nth,
       );
-      return own.length > 0 && own.every(({ proof }) => proof?.miss === 'unreached');
+      const wasPlanned = this.#plan?.trials.some(
+        (each) => each.goal === goal && each.point.nth === nth,
+      );
+      return (
+        (own.length > 0 || wasPlanned === true) &&
+        own.every(({ proof }) => proof?.miss === 'unreached')
+      );
     });
     return unreached ?? (later.length === goal.points.length ? later[0] : undefined);
   }
