@@ -195,6 +195,11 @@ export function generateFaults(
   });
   // A stream in memory survives one crash at a time, if it has several replicas.
   const isVolatile = configs.some((config) => isInMemory(config) || writesLate(config));
+  // A leader with one follower of five shows a quorum that is too small. Beside kills in turn it would leave no majority.
+  const cutOff =
+    servers < 5 || configs.some((config) => replicasOf(config) < servers)
+      ? 'isolate:leader'
+      : 'minority:with-leader';
   const hands: readonly (() => (StreamFault | false)[])[] = [
     () => [
       crash({ stop: 'leader', lameDuck: true }),
@@ -204,7 +209,7 @@ export function generateFaults(
     ],
     () => [
       crash({ kill: 'leader' }),
-      servers > 1 && { partition: 'isolate:leader', ...aimed(), for: lasting(cluster, ELECTED_MS) },
+      servers > 1 && { partition: cutOff, ...aimed(), for: lasting(cluster, ELECTED_MS) },
       consumed.length > 0 && { consumerStepDown: true, stream: consumed, ...at() },
     ],
     () => [

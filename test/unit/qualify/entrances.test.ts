@@ -12,7 +12,7 @@ it.each([
   [{ isMixed: true, absent: ['n2'] }, [OWN, 'n1', 'n3']],
   [{ partitions: new Set(['cut']) }, ['n1', 'n2', 'n3']],
 ])('with %o, the load goes through %j', async (situation, servers) => {
-  using _open = vi.spyOn(JetStreamAdmin, 'open').mockResolvedValue({} as JetStreamAdmin);
+  using _open = vi.spyOn(JetStreamAdmin, 'open').mockResolvedValue({} as never);
   const entrances = new Entrances({
     partitions: new Set(),
     absent: [],

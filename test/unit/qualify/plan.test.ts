@@ -368,6 +368,16 @@ describe('generated scenarios', () => {
     }
   });
 
+  it.each([
+    [3, 3, 'isolate:leader'],
+    [5, 3, 'isolate:leader'],
+    [5, 5, 'minority:with-leader'],
+  ])('partition %i servers with %i replicas by %s', (servers, replicas, partition) => {
+    const streams = [{ config: { name: 'A', num_replicas: replicas } }];
+    const { faults } = planOf({ servers, streams, faults: 'generated', seed: 1 }).scenario;
+    expect(faults).toContainEqual(expect.objectContaining({ partition }));
+  });
+
   it('restart no server if that would erase every stream', () => {
     const streams = [{ config: { name: 'M', storage: 'memory' } }];
     const kinds = [0, 1, 2].flatMap((seed) =>
