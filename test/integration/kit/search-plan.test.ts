@@ -398,14 +398,19 @@ describe('publishes', () => {
   });
 
   it('lose only their response, unless some are outside the handlers or for a request', () => {
-    const open = ({ services: [shop] }: Baseline): number => {
+    const lost = ({ services: [shop] }: Baseline): FaultPoint[] => {
       const steps = shop!.steps.map((step): TimedStep =>
         step.kind === 'publish' ? { ...step, kind: 'publishAck', stream: 'OUT' } : step,
       );
-      const points = pointsOf(baselineOf(messages, { steps }), 'losePublishAck');
-      return points.filter(({ staysOpen }) => staysOpen).length;
+      return pointsOf(baselineOf(messages, { steps }), 'losePublishAck');
     };
-    expect([[], [publishAt(900)], polls].map((more) => open(beside(more)))).toEqual([4, 0, 0]);
+    const [own, ...others] = [[], [publishAt(900)], polls].map((more) => lost(beside(more)));
+    const open = (points: FaultPoint[]): number =>
+      points.filter(({ staysOpen }) => staysOpen).length;
+    expect([own!, ...others].map(open)).toEqual([4, 0, 0]);
+    // Only then is the last publish of each kind among them. The 9th is outside the handlers.
+    const plain = (points: FaultPoint[]) => new Set(points.map(({ nth }) => nth));
+    expect([own!, others[0]!].map(plain)).toEqual([new Set([2, 4, 6, 8]), new Set([2, 6, 9])]);
   });
 
   it('each meet a stream without a leader, unless some are outside the handlers or for a request', () => {
@@ -1490,25 +1495,34 @@ describe('the result', () => {
     const coverage = new Coverage(baselineOf(slow), null, options);
     const trial = { point: { fault: 'killBeforeTerm', nth: 1 }, outcome: 'passed' } as Trial;
     const run = { trial, proof: proved(''), failure: null, baseline: null };
-    coverage.add(run, { points: [{ nth: 3 }] });
+    coverage.add(run, { points: [{ nth: 2 }, { nth: 3 }] }, { replaced: { nth: 3 } });
     expect(coverage.notTested).toContain('killBeforeTerm (term 3), which was not reached');
   });
 
-  it('names the planned point that has no trial, beside one at the first message', () => {
+  it.each([
+    ['passes', 'passed', false, 'passed'],
+    ['passes beside a gap', 'passed', true, 'undecided'],
+    ['tests nothing', 'missed', false, 'undecided'],
+    ['times out', 'timedOut', false, 'undecided'],
+  ])('a further trial that %s', (_, further, hasGap, outcome) => {
     const options = { ...optionsOf('killBeforeAck'), ignore: [] };
-    const baseline = baselineOf(work([20, 20], 'serial', () => 0));
-    const plan = planSearch(baseline, options);
-    const coverage = new Coverage(baseline, plan, options);
-    for (const { point, goal } of plan.trials) {
-      const trial = {
-        point: { ...point, nth: point.nth === 10 ? 1 : point.nth },
-        outcome: 'passed',
-      } as Trial;
-      coverage.add({ trial, proof: proved(''), failure: null, baseline: null }, goal);
-    }
-    expect(coverage.notTested.filter((each) => each.includes('not reached'))).toEqual([
-      expect.stringContaining('ack 10'),
-    ]);
+    const plan = planSearch(baselineOf(slow), options);
+    const coverage = new Coverage(baselineOf(slow), plan, options);
+    const runOf = (point: FaultPoint, end: string) => ({
+      trial: { point, outcome: end === 'passed' ? 'passed' : 'undecided' } as Trial,
+      proof: end === 'missed' ? missed('noEffect', '') : proved(''),
+      failure: end === 'timedOut' ? ({} as never) : null,
+      baseline: null,
+    });
+    const [first, last] = [
+      plan.trials[0]!,
+      plan.trials.findLast(({ goal }) => goal !== plan.trials[0]!.goal)!,
+    ];
+    for (const { point, goal } of plan.trials)
+      coverage.add(runOf(point, hasGap && goal === last.goal ? 'missed' : 'passed'), goal);
+    for (const end of ['passed', further])
+      coverage.add(runOf(first.point, end), first.goal, { isFurther: true });
+    expect(coverage.decision.outcome).toBe(outcome);
   });
 
   it.each([[[1, 3]], [[2, 3]]])('names the last of the points %j, if that was missed', (nths) => {

@@ -54,7 +54,17 @@ export interface Gap {
   readonly miss: Miss;
 }
 
-interface Result extends Pick<TrialRun, 'trial' | 'proof'> {
+/** How a trial differs from the planned one. */
+export interface Detour {
+  /** Another trial has called for it. It needs a proof of its own, and gives none for its goal. */
+  readonly isFurther?: boolean;
+  /** The planned point, if it was tried at the first message instead. */
+  readonly replaced?: Point | undefined;
+}
+
+interface Result extends Pick<TrialRun, 'trial' | 'proof'>, Pick<Detour, 'replaced'> {
+  /** What its proof counts for: its goal, or for a further trial a copy that no other trial has. */
+  readonly need: Goal | null;
   /** Null: the trial without a fault. */
   readonly goal: Goal | null;
   /** Whether the test threw an error, which ends the search. */
@@ -75,8 +85,10 @@ export class Coverage {
     this.#options = options;
   }
 
-  add({ trial, proof, failure }: TrialRun, goal: Goal | null): void {
-    this.#results.push({ trial, proof, goal, isFailure: failure !== null });
+  add({ trial, proof, failure }: TrialRun, goal: Goal | null, detour: Detour = {}): void {
+    const { isFurther = false, replaced } = detour;
+    const need = isFurther && goal !== null ? { ...goal } : goal;
+    this.#results.push({ trial, proof, goal, need, replaced, isFailure: failure !== null });
   }
 
   /** Without those that tested nothing, unless nothing took their place. */
@@ -120,13 +132,16 @@ export class Coverage {
   }
 
   get decision(): Decision {
-    const goals = new Set(this.#plan?.trials.map(({ goal }) => goal));
-    const excused = this.#unproved.filter(isExcused).length;
+    const planned = this.#plan?.trials.map(({ goal }) => goal) ?? [];
+    const needs = new Set([...planned, ...this.#results.flatMap(({ need }) => need ?? [])]);
+    // Another trial of its goal must not excuse one that has timed out.
+    const hasFailure = this.#results.some(({ isFailure }) => isFailure);
+    const excused = hasFailure ? 0 : this.#unproved.filter(isExcused).length;
     const services = this.#services.length + this.unused.length;
     return decideOn([
       {
         unit: 'fault points',
-        required: this.#plan === null ? null : Math.max(1, goals.size - excused),
+        required: this.#plan === null ? null : Math.max(1, needs.size - excused),
         examined: this.#proved.size,
         violations: this.#results.filter(({ trial }) => trial.outcome === 'failed').length,
       },
@@ -209,17 +224,17 @@ export class Coverage {
     const passed = this.#results.filter(
       ({ trial, goal }) => trial.outcome === 'passed' && goal !== failed,
     );
-    return new Set(passed.flatMap(({ goal }) => goal ?? []));
+    return new Set(passed.flatMap(({ need }) => need ?? []));
   }
 
   /** The last trial of each goal that has no proof. */
   get #unproved(): Result[] {
     const proved = this.#proved;
     const missed = this.#results.filter(
-      ({ goal, proof, isFailure }) =>
-        goal && !proved.has(goal) && proof!.miss !== null && !isFailure,
+      ({ need, proof, isFailure }) =>
+        need && !proved.has(need) && proof!.miss !== null && !isFailure,
     );
-    return [...new Map(missed.map((result) => [result.goal, result])).values()];
+    return [...new Map(missed.map((result) => [result.need, result])).values()];
   }
 
   /** Those that some trials did not make, and no other did. */
@@ -359,16 +374,16 @@ export class Coverage {
 
   /** A point that was tried another way may test less than the planned one. */
   #substitutes(): string[] {
-    return this.#results.flatMap(({ trial: { point, outcome }, goal }) => {
+    return this.#results.flatMap(({ trial: { point, outcome }, goal, replaced }) => {
       const planned = goal?.points[0];
       if (planned === undefined || outcome !== 'passed') return [];
       const { fault, at, subject, consumer, nth } = point!;
       if (at === 'ready' && planned.at !== 'ready')
         return `new work after ${fault} in the middle of work`;
       // The message of a rare path may not have come, so that the first one took its place.
-      const replaced = !isOutage(fault) && nth === 1 ? this.#replacedIn(goal!) : undefined;
-      if (replaced !== undefined)
-        return `${pointText({ fault, ...replaced })}, which was not reached`;
+      const missed = replaced ?? (nth === 1 ? this.#unreachedIn(goal!) : undefined);
+      if (missed !== undefined && !isOutage(fault))
+        return `${pointText({ fault, ...missed })}, which was not reached`;
       const isWider = goal!.points.every(
         (each) => each.subject !== subject || each.consumer !== consumer,
       );
@@ -378,22 +393,14 @@ export class Coverage {
     });
   }
 
-  /** The point for which a trial at the first message stands; undefined: that trial was planned. */
-  #replacedIn(goal: Goal): Point | undefined {
-    const later = goal.points.filter(({ nth = 1 }) => nth > 1);
-    const unreached = later.find(({ nth }) => {
+  /** A later point of the goal that its trials did not reach. */
+  #unreachedIn(goal: Goal): Point | undefined {
+    return goal.points.find(({ nth = 1 }) => {
       const own = this.#results.filter(
         (each) => each.goal === goal && each.trial.point!.nth === nth,
       );
-      const wasPlanned = this.#plan?.trials.some(
-        (each) => each.goal === goal && each.point.nth === nth,
-      );
-      return (
-        (own.length > 0 || wasPlanned === true) &&
-        own.every(({ proof }) => proof?.miss === 'unreached')
-      );
+      return nth > 1 && own.length > 0 && own.every(({ proof }) => proof?.miss === 'unreached');
     });
-    return unreached ?? (later.length === goal.points.length ? later[0] : undefined);
   }
 
   /** Messages can come in another order in each trial, so the count of a point may lead to one of another path. */

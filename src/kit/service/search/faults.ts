@@ -262,7 +262,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: hungUntilTheKill,
     happens:
       'A request to a dependency hangs, and is lost when the service is killed. That is 100 ms after the next ack, term or reply for its message, or else after 5.5 s (`hanging for 5500ms`). HTTP 429 and 5xx do not end it. ' +
-      'If an answer ended it, one more trial hangs for the whole time (`past the answer`). If that answer, a nak or an error took more than 100 ms, another ends halfway to it. ' +
+      'If an answer ended it, one more trial hangs for the whole time (`past the answer`). If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
       'If no such answer is known to follow the exchange, as outside handlers, two more trials take 100 ms and 1 s. A hang may last twice as long as the slowest handler, if that is longer.',
     shows:
       'The request was withheld, and the connections of the service closed. A pass says how long it hung.',

@@ -79,7 +79,7 @@ function isReplaced({ points: [point] }: Goal, { services, streams }: Baseline):
 
 /**
  * A client reports a time-out differently from a broken connection. Its wait would count toward `recoverWithin`.
- * A relay may rightly leave its last retry to later work, so only the same publishes keep their point at the last one.
+ * A relay may rightly leave its last retry to later work, so the point at the last publish also needs messages that come again.
  */
 export function alsoOnOpenConnection(find: PointFinder): PointFinder {
   return (setting) => {

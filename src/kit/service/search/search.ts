@@ -13,7 +13,7 @@ import { attemptsAt, lostRace } from './attempts.js';
 import type { Baseline } from './baseline.js';
 import { Coverage } from './coverage.js';
 import { failureLines } from './failure-lines.js';
-import { ARM_OPTIONS, type ArmOptions, type ServiceFault } from './fault-point.js';
+import { ARM_OPTIONS, type ArmOptions, type FaultPoint, type ServiceFault } from './fault-point.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
 import { runInLanes } from './lanes.js';
 import { isSlow, planSearch, type PlannedTrial, type PlanOptions } from './plan.js';
@@ -91,8 +91,14 @@ const REPEATED_TRIAL_MAX_MS = 60_000;
 /** A trial, and the servers on which it ran. */
 interface PlacedRun extends TrialRun {
   readonly servers: SharedServers;
-  /** The passed trials of the same point that came before it. */
-  readonly earlier?: readonly TrialRun[];
+}
+
+/** The last trial for a planned point. */
+interface PointRun extends PlacedRun {
+  /** The point at which it aimed. The trial has the counts at which that was reached. */
+  readonly aim: FaultPoint;
+  /** If it is a further trial: those that came before it. */
+  readonly earlier: readonly PointRun[];
 }
 
 /** @internal */
@@ -166,10 +172,11 @@ export class Search {
     const coverage = new Coverage(baseline, plan, { ...this.#planOptions, ignore: this.#ignore });
     coverage.add(first, null);
     for (const [at, run] of runs.entries()) {
-      const { goal } = plan!.trials[at]!;
-      // None of them can take the place of another.
-      for (const [nth, each] of [...(run.earlier ?? []), run].entries())
-        coverage.add(each, nth === 0 ? goal : { ...goal });
+      const { goal, point } = plan!.trials[at]!;
+      const replaced =
+        (run.earlier[0] ?? run).aim.nth === 1 && (point.nth ?? 1) > 1 ? point : undefined;
+      for (const [nth, each] of [...run.earlier, run].entries())
+        coverage.add(each, goal, nth === 0 ? { replaced } : { isFurther: true });
     }
     const last = runs.at(-1) ?? { ...first, servers };
     const failure = last.failure && (await this.#repeat(last, baseline));
@@ -206,11 +213,11 @@ export class Search {
     lanes: readonly SharedServers[],
     planned: readonly PlannedTrial[],
     baseline: Baseline,
-  ): Promise<PlacedRun[]> {
+  ): Promise<PointRun[]> {
     const { progress, signal: outer } = this.#setup;
     const jobs = planned.map((each) => ({
       isSlow: isSlow(each.point.fault),
-      run: async (lane: number, own: AbortSignal): Promise<PlacedRun> => {
+      run: async (lane: number, own: AbortSignal): Promise<PointRun> => {
         const signal = outer === undefined ? own : AbortSignal.any([outer, own]);
         const run = await this.#tryPoint(
           lanes[lane]!,
@@ -246,15 +253,15 @@ export class Search {
     planned: PlannedTrial,
     baseline: Baseline,
     isAlone: boolean,
-  ): Promise<PlacedRun> {
+  ): Promise<PointRun> {
     let run = await this.#untilProved(servers, setup, planned, baseline, isAlone);
-    const { point } = run.trial;
-    const earlier: TrialRun[] = [];
+    const { aim } = run;
+    const earlier: PointRun[] = [];
     for (const fields of run.proof?.further ?? []) {
       if (run.failure !== null) break;
       earlier.push(run);
       setup.progress.ended(run, 'one of several');
-      const next = { ...planned, point: { ...point!, ...fields } };
+      const next = { ...planned, point: { ...aim, ...fields } };
       run = await this.#untilProved(servers, setup, next, baseline, isAlone);
     }
     return { ...run, earlier };
@@ -267,12 +274,12 @@ export class Search {
     planned: PlannedTrial,
     baseline: Baseline,
     isAlone: boolean,
-  ): Promise<PlacedRun> {
+  ): Promise<PointRun> {
     const attempts = attemptsAt(planned, baseline, isAlone);
     for (let fault = attempts.next().value!; ;) {
       const run = await runTrial(servers, setup, fault);
       const next = attempts.next(run);
-      if (next.done === true) return { ...run, servers };
+      if (next.done === true) return { ...run, servers, aim: fault.point, earlier: [] };
       setup.progress.missed(run.trial);
       fault = next.value;
     }
