@@ -115,8 +115,8 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     endsWithLoad,
   };
   const seenCopying = (): Duty[] => {
+    if (isKept || !stream.watch.isTailed) return [];
     const held = [...stream.watch.held].sort((one, other) => one - other);
-    if (isKept || held.length === 0) return [];
     const heldUpTo = (last = 0): number => countBelow(held, last + 1);
     const seen = advances.filter(({ last }, at) => heldUpTo(last) > heldUpTo(lasts[at - 1]));
     const progressMs = [...seen.map(({ atMs }) => atMs), blockedMs];

@@ -31,14 +31,14 @@ export class Entrances implements AsyncDisposable {
     this.#disturbances = disturbances;
   }
 
-  /** With a single server, the run's own connection is enough. Errors: those of openConnection. */
+  /** Errors: those of openConnection. */
   async open(bed: Testbed, signal: AbortSignal): Promise<void> {
     const { servers } = bed.servers;
     for (const { name, url } of servers) {
       const dial = (): Promise<JetStreamAdmin> =>
         JetStreamAdmin.open({ ...bed.settings, servers: [url] }, signal);
       this.#dials.set(name, dial);
-      if (servers.length > 1) this.#clients.set(name, await dial());
+      this.#clients.set(name, await dial());
     }
   }
 
@@ -74,12 +74,13 @@ export class Entrances implements AsyncDisposable {
   get ofLoad(): Route[] {
     const { partitions, absent, isMixed } = this.#disturbances;
     const all = Array.from(this.#clients, ([server, { connection }]) => ({ server, connection }));
-    if (partitions.size > 0 && all.length > 0) return all;
+    if (partitions.size > 0) return all;
     const isShared = isMixed || absent.length > 0;
     return [{}, ...all.filter(({ server }) => isShared && !absent.includes(server))];
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return disposeAll(this.clients.values());
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#dialing;
+    await disposeAll(this.clients.values());
   }
 }

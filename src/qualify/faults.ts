@@ -391,10 +391,10 @@ export class FaultSchedule {
         bed.serverOf(each),
       );
       if (outcome.kind === 'partition') disturbances.partitions.add(id);
-      // Each request that counts is on record, and a later one must not split a hang that the new leader has ended.
-      const isSeenNow = outcome.kind === 'stepDown' || outcome.kind === 'consumerStepDown';
+      // A step-down is dated by its last request. That may be an idle repeat, which would cut a hang in two.
+      const isStepDown = outcome.kind === 'stepDown' || outcome.kind === 'consumerStepDown';
       if (upsets(progress.fault))
-        disturbances.upset(id, isSeenNow ? Date.now() : fromMs, lasts(outcome), {
+        disturbances.upset(id, isStepDown ? Date.now() : fromMs, lasts(outcome), {
           streams: scopeOf(progress.fault),
           absence: absenceOf(progress),
         });

@@ -45,6 +45,8 @@ export class StreamWatch implements Watched {
   /** By server that is outside the stream's group: the report of the fullest copy. */
   readonly #outside = new Map<string, Report>();
   readonly #options: WatchOptions;
+  /** Whether it reads each message as that is stored. */
+  isTailed = false;
   #isAsking = false;
   /** Sequences up to this one have been compared with the acknowledgements. */
   #comparedUpTo = 0;
@@ -100,6 +102,7 @@ export class StreamWatch implements Watched {
   /** Reads from this sequence on. Resolves after the signal. */
   tail(reader: JetStreamAdmin, from: number, signal: AbortSignal): Promise<void> {
     const { name: stream, identify } = this.#options;
+    this.isTailed = true;
     const onStart = (startSeq: number): void => this.order.begin(startSeq, Date.now());
     const onMessage = (received: Received, deliverySeq: number): void => {
       this.order.add({ seq: received.seq, deliverySeq, atMs: Date.now() });

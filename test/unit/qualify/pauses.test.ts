@@ -251,6 +251,7 @@ it.each([
   [150, []],
 ])('a mirror that keeps old messages, and is read up to %i, names %j', (length, topics) => {
   const [stream] = runOf('mirror', { pause: [0, 0] });
+  stream.watch.isTailed = true;
   Object.assign(stream.origin!, { mayLackMessages: true });
   for (let seq = 1; seq <= length; seq++) stream.watch.held.add(seq);
   const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });

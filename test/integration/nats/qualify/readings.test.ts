@@ -123,7 +123,7 @@ onServers('the readings of a stream', () => {
     const ofCalls = (calls: typeof publish.mock.calls): number =>
       new Set(calls.flatMap(([, , route]) => route?.connection?.getServer() ?? [])).size;
     const { calls } = publish.mock;
-    const sizes = [calls.slice(0, -360), calls.slice(-300)].map(ofCalls);
+    const sizes = [calls.slice(0, -420), calls.slice(-300)].map(ofCalls);
     expect([summary.verdict, ...sizes]).toEqual(['held', 3, 3]);
     expect(renderStreamsRun(summary, SHOWN)).toMatch(/partition n\d \| n\d n\d at .+ for \d/);
   });
