@@ -76,6 +76,6 @@ export function isWorking(stream: TestedStream, span: Span): boolean {
 function workIn(stream: TestedStream, span: Span): Part[] {
   const duties = dutiesOf(stream, removalsIn(stream));
   const { copying, workloads, updates } = duties;
-  const load = duties.loadByServer();
-  return partsIn([...load, ...copying, ...workloads, ...duties.consumers(null), ...updates], span);
+  const stored = [...duties.loadByServer(), ...copying, ...duties.seenCopying()];
+  return partsIn([...stored, ...workloads, ...duties.consumers(null), ...updates], span);
 }

@@ -78,9 +78,11 @@ interface Work {
 function workIn(stream: TestedStream, outages: readonly Outage[]): Work[] {
   if (outages.length === 0) return [];
   const duties = dutiesOf(stream, removalsIn(stream));
+  const seen = duties.seenCopying();
   return outages.map((outage) => {
     const span = { ...outage, untilMs: outage.untilMs - GONE_AFTER_MS };
-    return { stream, outage, span, duties, parts: partsIn(dutiesIn(outage, duties, null), span) };
+    const parts = partsIn([...dutiesIn(outage, duties, null), ...seen], span);
+    return { stream, outage, span, duties, parts };
   });
 }
 

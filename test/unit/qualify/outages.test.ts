@@ -259,6 +259,26 @@ it.each([
   },
 );
 
+it.each([
+  ['stores', () => true, []],
+  ['only skips', (seq: number) => seq <= 10 || seq > 40, [OUTAGES.failing, ...NONE]],
+])('a copy that %s in an outage, while its origin removes', (_, isHeld, topics) => {
+  const [origin, copy] = [Object.assign(streamOf(), { mayLackMessages: true }), streamOf()];
+  const reports = origin.ledger.messages.map(({ seq, sentMs }) => ({
+    first: 1,
+    last: seq!,
+    messages: 10,
+    atMs: sentMs + 1,
+  }));
+  const held = new Set(reports.map(({ last }) => last).filter(isHeld));
+  (copy.watch.sightings as Map<string, unknown>).set('n1', reports);
+  Object.assign(copy.watch, { isTailed: true, held });
+  Object.assign(copy, { origin, origins: [origin], consumers: [] });
+  const disturbances = disturbedBy([['n2', 10, 40]]);
+  expect(untestedInOutages(copy, disturbances)).toEqual(topics);
+  expect(stallsOf(copy, disturbances)).toEqual([]);
+});
+
 it('a message that is acknowledged only after the return is no work in the outage', () => {
   const stream = streamOf();
   for (const each of stream.ledger.messages.slice(10, 14)) each.acknowledgedMs = 14.5 * SECOND;

@@ -247,15 +247,16 @@ it.each([
 });
 
 it.each([
-  [5, [CALM_WORK]],
-  [150, []],
-])('a mirror that keeps old messages, and is read up to %i, names %j', (length, topics) => {
+  [5, [CALM_WORK], [MIXED_WORK]],
+  [150, [], []],
+])('a mirror that keeps old messages, and is read up to %i, names %j', (length, topics, mixed) => {
   const [stream] = runOf('mirror', { pause: [0, 0] });
   stream.watch.isTailed = true;
   Object.assign(stream.origin!, { mayLackMessages: true });
   for (let seq = 1; seq <= length; seq++) stream.watch.held.add(seq);
   const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
   expect(untestedInCalms(stream, disturbances)).toEqual(topics);
+  expect(noted(stream, 20_000, 40_000)).toEqual([[], ...mixed]);
 });
 
 it.each([
