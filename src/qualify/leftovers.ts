@@ -133,8 +133,10 @@ export class Leftovers {
     const { name } = this.#stream;
     const seq = await admin.firstStored(name, this.#spent);
     if (seq === null) return null;
-    const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
-    const { held, removedMs } = this.#seen;
+    const { held, markers, removedMs } = this.#seen;
+    const text = markers.has(seq)
+      ? `it keeps the delete marker ${grouped(seq)}, which has expired`
+      : `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
     const required = [...held.keys()].filter((each) => removedMs(each) === Infinity).length;
     // The later ones may be gone, which only the count of each replica shows.
     const later = this.#spent.length - this.#spent.indexOf(seq);

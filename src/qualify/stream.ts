@@ -187,6 +187,7 @@ export class TestedStream {
       subjectOf: this.subjectOf,
       consumers: () => this.consumers,
       mayForgetAck,
+      releasedMs: this.releasedMs,
       mayLackMessages: () => this.mayLackMessages,
       refetchRule: this.refetchRule,
     });

@@ -101,7 +101,10 @@ const REMARKS = new Map([
     SLOW_FAULT,
     ` (one took more than ${duration(UNSETTLED_MS.after, 0)} to happen, and excuses that time)`,
   ],
-  [MARKER_EXPIRY, ' (the run did not outlast one that it read, or a limit can have removed it)'],
+  [
+    MARKER_EXPIRY,
+    ' (the run did not outlast one that it read, or a limit or a client can have removed it)',
+  ],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],

@@ -21,6 +21,11 @@ const MARKER_NS_MAX = 30e9;
 const LONE = 'ttl';
 export const MARKER_EXPIRY = 'the expiry of delete markers';
 
+interface Marker {
+  readonly seq: number;
+  readonly storedMs: number;
+}
+
 export const timeToLive: Workload = {
   topic: 'message TTLs',
   needs: { allow_msg_ttl: true },
@@ -44,8 +49,8 @@ class TimeToLive implements Client {
   readonly #unproved = new Set(SECONDS.slice(1));
   /** The subject that only the first acknowledged message has. */
   #loneSubject: string | undefined;
-  /** The latest reading, and whether its marker was overdue in it. */
-  #reading: { seen: Seen; isMarkerOverdue: boolean } | undefined;
+  /** The latest reading, and the marker of that subject if it was overdue then. */
+  #reading: { seen: Seen; overdue: Marker | null } | undefined;
 
   constructor(context: Context) {
     this.#context = context;
@@ -53,7 +58,9 @@ class TimeToLive implements Client {
   }
 
   get untested(): string[] {
-    return this.#markerMs > 0 && this.#reading?.isMarkerOverdue !== true ? [MARKER_EXPIRY] : [];
+    const { overdue = null } = this.#reading ?? {};
+    const hasExpired = overdue !== null && !this.#mayBeRemoved(overdue);
+    return this.#markerMs > 0 && !hasExpired ? [MARKER_EXPIRY] : [];
   }
 
   releasedMs(_seq: number, message: Published | null): number {
@@ -80,8 +87,7 @@ class TimeToLive implements Client {
 
   /** The ledger shows a message that went too early, and `isSpent` one that stays. */
   audit(seen: Seen): [] {
-    if (this.#reading?.seen !== seen)
-      this.#reading = { seen, isMarkerOverdue: this.#isMarkerOverdue(seen) };
+    if (this.#reading?.seen !== seen) this.#reading = { seen, overdue: this.#overdueIn(seen) };
     return [];
   }
 
@@ -89,12 +95,20 @@ class TimeToLive implements Client {
     return maxOf(this.#context.configs().map(markerMsOf));
   }
 
-  #isMarkerOverdue({ markers }: Seen): boolean {
-    const marker = markers.get(newestMarkers(markers).get(this.#loneSubject ?? null) ?? 0);
-    const isOverdue =
-      (marker?.storedMs ?? Infinity) + this.#markerMs + EXPIRY_GRACE_MS < Date.now();
-    // Such a limit can have removed it first.
-    return isOverdue && !this.#context.configs().some((each) => discardsOld(factsOfConfig(each)));
+  #overdueIn({ markers }: Seen): Marker | null {
+    const seq = newestMarkers(markers).get(this.#loneSubject ?? null) ?? 0;
+    const { storedMs = Infinity } = markers.get(seq) ?? {};
+    return storedMs + this.#markerMs + EXPIRY_GRACE_MS < Date.now() ? { seq, storedMs } : null;
+  }
+
+  /** Whether anything but its own time can have removed it by now. The wait for a marker can outlast `max_age`. */
+  #mayBeRemoved({ seq, storedMs }: Marker): boolean {
+    const { configs, releasedMs } = this.#context;
+    const ageMs = Date.now() + CLOCK_SLACK_MS - storedMs;
+    const mayDiscard = configs()
+      .map((each) => factsOfConfig(each))
+      .some((facts) => discardsOld(facts) || (facts.maxAgeMs || Infinity) <= ageMs);
+    return mayDiscard || releasedMs(seq, null) < Infinity;
   }
 
   async #step(): Promise<string | null> {

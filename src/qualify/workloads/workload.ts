@@ -46,6 +46,8 @@ export interface Context {
   readonly consumers: () => readonly Changeable[];
   /** Whether the only copy of a consumer can have lost an acknowledgement of the first time by the second. */
   readonly mayForgetAck: (fromMs: number, untilMs: number) => boolean;
+  /** From when on any client has allowed the stream to remove a message. */
+  readonly releasedMs: NonNullable<Client['releasedMs']>;
   /** Whether a limit or a client can have removed a message. */
   readonly mayLackMessages: () => boolean;
   /**

@@ -69,8 +69,13 @@ it.each([
   ['has a young successor', [0, Date.now() + 3_600_000], {}, false],
   ['was never read', [], {}, false],
   ['may have met a limit', [0], { max_msgs: 5 }, false],
-])('the marker of a lone message that %s', async (_, timesMs, config, isTested) => {
-  const context = contextOf({ config });
+  ['may have met max_age', [0], { max_age: 60e9 }, false],
+  ['is far from max_age', [Date.now() - 100_000], { max_age: 3_600e9 }, true],
+  ['may have been purged', [0], {}, false],
+])('the marker of a lone message that %s', async (title, timesMs, config, isTested) => {
+  const releasedMs = (seq: number): number =>
+    title.endsWith('purged') && seq === 7 ? 0 : Infinity;
+  const context = { ...contextOf({ config }), releasedMs };
   Object.assign(context.disturbances, { areOn: true });
   const client = timeToLive.clientOf(context);
   for (let step = 0; step < 9; step++) await client.load!.step();
