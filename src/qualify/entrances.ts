@@ -2,6 +2,8 @@
  * A connection to each server, which never moves to another. The run's own connection has one
  * server at a time, so it would write on only one side of a partition, and try no other's routes.
  */
+import { Events } from 'nats';
+import { countsBy } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { disposeAll } from '../io/closing.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -16,7 +18,10 @@ export interface Route {
   readonly connection?: Entrance | undefined;
 }
 
-type Situation = Pick<Disturbances, 'partitions' | 'absent' | 'isMixed'>;
+type Situation = Pick<
+  Disturbances,
+  'partitions' | 'absent' | 'isMixed' | 'isHeld' | 'exitsBetween'
+>;
 
 export class Entrances implements AsyncDisposable {
   readonly #clients = new Map<string, JetStreamAdmin>();
@@ -25,6 +30,8 @@ export class Entrances implements AsyncDisposable {
   readonly #disturbances: Situation;
   /** For the servers that have not taken a further connection yet. */
   readonly #dials = new Map<string, () => Promise<JetStreamAdmin>>();
+  /** When the connections from before the faults broke. They connect again by themselves. */
+  readonly #breaks: { readonly server: string; readonly atMs: number }[] = [];
   #dialing: Promise<string | null> | undefined;
 
   constructor(disturbances: Situation) {
@@ -38,8 +45,25 @@ export class Entrances implements AsyncDisposable {
       const dial = (): Promise<JetStreamAdmin> =>
         JetStreamAdmin.open({ ...bed.settings, servers: [url] }, signal);
       this.#dials.set(name, dial);
-      this.#clients.set(name, await dial());
+      const client = await dial();
+      this.#clients.set(name, client);
+      void this.#noteBreaks(name, client.connection);
     }
+  }
+
+  /** Ends when the connection is closed. */
+  async #noteBreaks(server: string, connection: Entrance): Promise<void> {
+    for await (const { type } of connection.status())
+      if (type === Events.Disconnect) this.#breaks.push({ server, atMs: Date.now() });
+  }
+
+  /** Whether a connection broke more often than its server ended, outside freezes and partitions. */
+  get hadUnexplainedBreak(): boolean {
+    const breaks = this.#breaks.filter(({ atMs }) => !this.#disturbances.isHeld(atMs, atMs));
+    const exits = countsBy(this.#disturbances.exitsBetween(0, Infinity), ({ server }) => server);
+    return [...countsBy(breaks, ({ server }) => server)].some(
+      ([server, count]) => count > (exits.get(server) ?? 0),
+    );
   }
 
   /** Why a server takes no new connection; null: each has taken one since the first call. All streams share the attempts. */

@@ -47,6 +47,7 @@ import {
   FOLLOWERS_BACKLOG,
   INFO,
   LIFTED,
+  OLD_CONNECTIONS,
   SKIPPABLE,
   UNCONFIRMED,
   UNFINISHED_SCALING,
@@ -352,6 +353,7 @@ export class StreamJudge {
     const works = this.#isOpen && this.#recovery.replicas.servers !== null;
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push(UNFINISHED_SCALING);
+    if (this.#options.entrances.hadUnexplainedBreak) this.stream.untested.push(OLD_CONNECTIONS);
     if (this.stream.watch.hasFormerReplica) this.stream.untested.push(DEPARTED);
     if (seen !== null && !this.#owesSeries && !keepsAny(seen, this.stream))
       this.stream.untested.push(EMPTIED);

@@ -61,6 +61,7 @@ export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const CALM_WORK = 'some work without a fault';
 export const SLOW_FAULT = 'some checks during a fault';
+export const OLD_CONNECTIONS = 'old connections';
 export const UNCONFIRMED = 'a difference in one reading';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
@@ -105,6 +106,7 @@ const REMARKS = new Map([
     MARKER_EXPIRY,
     ' (the run did not outlast one that it read, or a limit or a client can have removed it)',
   ],
+  [OLD_CONNECTIONS, ' (one broke while its server was running)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
@@ -143,6 +145,7 @@ const EXCUSED = [
   EARLY_LOSS,
   CALM_WORK,
   SLOW_FAULT,
+  OLD_CONNECTIONS,
   UNCONFIRMED,
   MIXED_WORK,
   OUTAGES.failing,

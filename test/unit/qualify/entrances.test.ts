@@ -1,9 +1,27 @@
+import { setImmediate } from 'node:timers/promises';
+import { Events } from 'nats';
 import { expect, it, vi } from 'vitest';
 import { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { Entrances } from '../../../src/qualify/entrances.js';
 import type { Testbed } from '../../../src/testbed/testbed.js';
 
 const OWN = undefined;
+
+/** @param broken  a server for each break of its connection */
+async function opened(situation: object, broken: readonly string[] = []): Promise<Entrances> {
+  using _open = vi.spyOn(JetStreamAdmin, 'open').mockImplementation(({ servers: [url] }) => {
+    const events = broken
+      .filter((server) => server === url)
+      .flatMap(() => [{ type: Events.Disconnect }, { type: Events.Reconnect }]);
+    return Promise.resolve({ connection: { status: () => events } } as never);
+  });
+  const entrances = new Entrances(situation as Disturbances);
+  const bed = { servers: { servers: ['n1', 'n2', 'n3'].map((name) => ({ name, url: name })) } };
+  await entrances.open(bed as unknown as Testbed, new AbortController().signal);
+  await setImmediate();
+  return entrances;
+}
 
 it.each([
   [{}, [OWN]],
@@ -12,14 +30,28 @@ it.each([
   [{ isMixed: true, absent: ['n2'] }, [OWN, 'n1', 'n3']],
   [{ partitions: new Set(['cut']) }, ['n1', 'n2', 'n3']],
 ])('with %o, the load goes through %j', async (situation, servers) => {
-  using _open = vi.spyOn(JetStreamAdmin, 'open').mockResolvedValue({} as never);
-  const entrances = new Entrances({
+  const entrances = await opened({
     partitions: new Set(),
     absent: [],
     isMixed: false,
     ...situation,
   });
-  const bed = { servers: { servers: ['n1', 'n2', 'n3'].map((name) => ({ name })) } };
-  await entrances.open(bed as unknown as Testbed, new AbortController().signal);
   expect(entrances.ofLoad.map(({ server }) => server)).toEqual(servers);
 });
+
+it.each([
+  [[], [], false, false],
+  [['n1'], [], false, true],
+  [['n1'], ['n1'], false, false],
+  [['n1'], ['n2'], false, true],
+  [['n1', 'n1'], ['n1'], false, true],
+  [['n1'], [], true, false],
+])(
+  'breaks at %j after exits of %j, in a freeze: %s, are unexplained: %s',
+  async (broken, ended, isFrozen, isUnexplained) => {
+    const disturbances = new Disturbances();
+    for (const server of ended) disturbances.exit(server, Date.now());
+    if (isFrozen) disturbances.hold('freeze', 0);
+    expect((await opened(disturbances, broken)).hadUnexplainedBreak).toBe(isUnexplained);
+  },
+);
