@@ -20,6 +20,7 @@ import { HEADER_FROM_SIZE } from './ledger.js';
 import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
+import { WAITING_PULL } from './workloads/consumer.js';
 import { WORKLOADS } from './workloads/list.js';
 import { MARKER_EXPIRY } from './workloads/time-to-live.js';
 
@@ -149,6 +150,10 @@ const EXCUSED = [
   UNCONFIRMED,
   MIXED_WORK,
   OUTAGES.failing,
+  SKIPPABLE.writes,
+  SKIPPABLE.expiry,
+  SKIPPABLE.contentWithinLimits,
+  SKIPPABLE.lastValues,
 ];
 /** The checks that one run can make for another. */
 const CHECKS: readonly string[] = [
@@ -291,7 +296,8 @@ function leavesOpen(topics: readonly string[], topic: string): boolean {
 
 /** A run that does not name a feature has a stream without it. */
 function holdsForAll(topic: string): boolean {
-  return EXCUSED.includes(topic) || topic.startsWith(CONSUMER_KEY) || topic in NEVER_TESTED;
+  const isOfConsumer = [CONSUMER_KEY, WAITING_PULL].some((start) => topic.startsWith(start));
+  return EXCUSED.includes(topic) || isOfConsumer || topic in NEVER_TESTED;
 }
 
 /** The checks that the runs of this row have all left out, and that other runs have made. */

@@ -42,6 +42,7 @@ const LAPSES_MAX = 10;
 const DROPPED_MIN = { gaps: 4, deliveries: 10 };
 /** With a shorter wait, a redelivery can replace a delivery that a busy group has yet to commit. */
 const STEADY_WAIT_NS = 1e9;
+export const WAITING_PULL = 'a waiting pull of the consumer ';
 
 export interface ConsumerResult {
   readonly name: string;
@@ -112,9 +113,7 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   get untested(): string[] {
-    return this.#longPull?.hasSkipped === true
-      ? [`a waiting pull of the consumer ${this.name}`]
-      : [];
+    return this.#longPull?.hasSkipped === true ? [`${WAITING_PULL}${this.name}`] : [];
   }
 
   get confirmed(): number {

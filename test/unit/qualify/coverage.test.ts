@@ -266,14 +266,22 @@ describe('not tested', () => {
     expect(untestedByAll([runs[0]!, runs[0]!]).get('A')).toEqual([SKIPPABLE.content]);
   });
 
-  it.each([MIXED_WORK, 'missing messages', 'skips by consumers', 'redeliveries'])(
-    'by several runs includes what any had to excuse: %s',
-    (topic) => {
-      const runs = [[topic], []].map((each) => new Map([['A', each]]));
-      for (const order of [runs, runs.toReversed()])
-        expect(untestedByAll(order).get('A')).toEqual([topic]);
-    },
-  );
+  it.each([
+    MIXED_WORK,
+    'missing messages',
+    'skips by consumers',
+    'redeliveries',
+    'old connections',
+    SKIPPABLE.writes,
+    SKIPPABLE.expiry,
+    SKIPPABLE.contentWithinLimits,
+    SKIPPABLE.lastValues,
+    'a waiting pull of the consumer books',
+  ])('by several runs includes what any had to excuse: %s', (topic) => {
+    const runs = [[topic], []].map((each) => new Map([['A', each]]));
+    for (const order of [runs, runs.toReversed()])
+      expect(untestedByAll(order).get('A')).toEqual([topic]);
+  });
 
   it('by several runs includes what one with a single replica cannot have tested', () => {
     const runs = [A, { config: { name: 'A' } }].map((stream) => untested([stream], []));
