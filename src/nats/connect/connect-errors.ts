@@ -15,6 +15,7 @@ type Refusal = readonly [code: 'usage' | 'timeout', text: string];
 
 /** System errors that mean an unreachable network or host. */
 const UNREACHED = ['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'ECONNRESET', 'EPIPE'];
+const CLOSED = 'it accepted the connection and closed it, as a proxy without a server does';
 const FLAGS: SettingNames = {
   authority: '--tlsca',
   certificate: '--tlscert and --tlskey',
@@ -57,7 +58,7 @@ function refusal(error: unknown, settings: Settings): Refusal {
     case ErrorCode.ServerOptionNotAvailable:
       return ['usage', 'the server does not offer TLS'];
     case ErrorCode.ConnectionRefused:
-      return ['timeout', 'cannot be reached: connection refused'];
+      return ['timeout', `cannot be reached: ${wasRefused(error) ? 'connection refused' : CLOSED}`];
     case ErrorCode.Timeout:
     case ErrorCode.ConnectionTimeout:
       return [
@@ -70,6 +71,12 @@ function refusal(error: unknown, settings: Settings): Refusal {
     default:
       return refusalByText(error, UNREACHED.includes(String(code)), settings);
   }
+}
+
+/** The client has the same code for a connection that was closed without a word. */
+function wasRefused(error: unknown): boolean {
+  const { chainedError } = error as { readonly chainedError?: { readonly code?: unknown } };
+  return chainedError?.code === 'ECONNREFUSED';
 }
 
 function refusalByText(error: unknown, isUnreached: boolean, { names = FLAGS }: Settings): Refusal {

@@ -111,6 +111,16 @@ function settingsOf(servers: readonly Turnstile[], timeoutMs = 5_000): Settings 
   return resolveSettings({ timeoutMs }, { XDG_CONFIG_HOME: '/nowhere', NATS_URL: url });
 }
 
+it('a port that accepts a connection and closes it is not said to refuse it', async () => {
+  const { port, accepted } = await listening();
+  const opened = openConnection(settingsFor(`nats://127.0.0.1:${port}`, { timeoutMs: 20_000 }));
+  (await accepted()).end();
+  await expect(opened).rejects.toMatchObject({
+    code: 'timeout',
+    message: expect.stringContaining('it accepted the connection and closed it') as string,
+  });
+});
+
 describe('a login that is refused', () => {
   it.each([1, 3])('by a cluster of three, %i named: each is asked once at most', async (named) => {
     const cluster = await Turnstile.cluster('refused', 'refused', 'refused');
