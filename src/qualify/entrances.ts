@@ -2,10 +2,10 @@
  * A connection to each server, which never moves to another. The run's own connection has one
  * server at a time, so it would write on only one side of a partition, and try no other's routes.
  */
-import { Events } from 'nats';
 import { countsBy } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { disposeAll } from '../io/closing.js';
+import { onEachBreak } from '../nats/connect/reconnect.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { Testbed } from '../testbed/testbed.js';
 import type { Disturbances } from './disturbances.js';
@@ -47,14 +47,10 @@ export class Entrances implements AsyncDisposable {
       this.#dials.set(name, dial);
       const client = await dial();
       this.#clients.set(name, client);
-      void this.#noteBreaks(name, client.connection);
+      void onEachBreak(client.connection, () =>
+        this.#breaks.push({ server: name, atMs: Date.now() }),
+      );
     }
-  }
-
-  /** Ends when the connection is closed. */
-  async #noteBreaks(server: string, connection: Entrance): Promise<void> {
-    for await (const { type } of connection.status())
-      if (type === Events.Disconnect) this.#breaks.push({ server, atMs: Date.now() });
   }
 
   /** Whether a connection broke more often than its server ended, outside freezes and partitions. */

@@ -31,6 +31,11 @@ export function whyGivenUp(connection: NatsConnection): LockstepError | undefine
   return reasons.get(connection);
 }
 
+/** Ends when the connection is closed. */
+export async function onEachBreak(connection: NatsConnection, note: () => void): Promise<void> {
+  for await (const { type } of connection.status()) if (type === Events.Disconnect) note();
+}
+
 export class Reconnector {
   #servers = 1;
   /** Attempts to reconnect since the connection was lost. */
