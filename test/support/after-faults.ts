@@ -25,6 +25,7 @@ export const NOTHING = {
   found: new Map(),
   held: new Map(),
   copies: [],
+  markers: new Map(),
   removedMs: () => 0,
   seqOf: ({ seq }: { seq: number | null }) => seq,
   isAcknowledged: () => false,
