@@ -16,12 +16,15 @@ const FRONTS = ['a port', 'a subject'] as const;
 async function send(
   nats: NatsFixture,
   front: (typeof FRONTS)[number],
-  given: object = {},
+  { ofFront = {}, ofWorker = {} }: { ofFront?: object; ofWorker?: object } = {},
 ): Promise<void> {
   await nats.stream(JOBS);
   const api = front === 'a port' ? await nats.http() : null;
-  for (const own of [api ? { PORT: api.port } : { SUBJECT: 'add' }, {}]) {
-    const env = { ...own, ...given, BOOKS: nats.dir };
+  for (const own of [
+    { ...(api ? { PORT: api.port } : { SUBJECT: 'add' }), ...ofFront },
+    ofWorker,
+  ]) {
+    const env = { ...own, BOOKS: nats.dir };
     await nats.service(['node', 'front.mjs'], { ...IN_FIXTURES, name: 'shop', env });
   }
   for (const id of IDS) await (api?.fetch(`/${id}`, { method: 'POST' }) ?? nats.request('add', id));
@@ -55,7 +58,7 @@ onServers('the search on instances with different roles', () => {
           alone: true,
         } as const;
         nats.arm(point, { recoverWithin: '50s' });
-        await send(nats, 'a port', { RECONNECT_MS: 1_000 });
+        await send(nats, 'a port', { ofFront: { DIAL_MS: 1_000 }, ofWorker: { DIAL_MS: 3_000 } });
         await nats.settled();
         expect(nats.armed!.proof.notTested).toContainEqual(expect.stringMatching(/^recoverWithin/));
       }, searches.onOneServer()));
@@ -63,7 +66,7 @@ onServers('the search on instances with different roles', () => {
     it.for(FRONTS)('the one with %s does not hide that the other is deaf', (front, { expect }) =>
       withNats(async ({ nats }) => {
         nats.arm({ fault: 'loseAck', service: 'shop-2', nth: 1, hold: 5, alone: true });
-        await send(nats, front, { MISTAKE: 'goes deaf' });
+        await send(nats, front, { ofWorker: { MISTAKE: 'goes deaf' } });
         const lastSeen = (): Promise<string> =>
           nats.settled({ within: '2s' }).then(() => 'settled', String);
         await expect.poll(lastSeen).toContain('shop-2 has not worked again');
