@@ -115,7 +115,7 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     endsWithLoad,
   };
   const seenCopying = (): Duty[] => {
-    if (isKept || !stream.watch.isTailed) return [];
+    if ((isKept && !stream.mayLackMessages) || !stream.watch.isTailed) return [];
     const held = [...stream.watch.held].sort((one, other) => one - other);
     const heldUpTo = (last = 0): number => countBelow(held, last + 1);
     const seen = advances.filter(({ last }, at) => heldUpTo(last) > heldUpTo(lasts[at - 1]));

@@ -2,7 +2,6 @@
  * A connection to each server, which never moves to another. The run's own connection has one
  * server at a time, so it would write on only one side of a partition, and try no other's routes.
  */
-import { countsBy } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { disposeAll } from '../io/closing.js';
 import { onEachBreak } from '../nats/connect/reconnect.js';
@@ -53,12 +52,15 @@ export class Entrances implements AsyncDisposable {
     }
   }
 
-  /** Whether a connection broke more often than its server ended, outside freezes and partitions. */
+  /** Whether a connection broke outside freezes and partitions. The end of a server explains its last break before the restart. */
   get hadUnexplainedBreak(): boolean {
-    const breaks = this.#breaks.filter(({ atMs }) => !this.#disturbances.isHeld(atMs, atMs));
-    const exits = countsBy(this.#disturbances.exitsBetween(0, Infinity), ({ server }) => server);
-    return [...countsBy(breaks, ({ server }) => server)].some(
-      ([server, count]) => count > (exits.get(server) ?? 0),
+    const explained = this.#disturbances
+      .exitsBetween(0, Infinity)
+      .map((exit) =>
+        this.#breaks.findLast(({ server, atMs }) => server === exit.server && atMs <= exit.untilMs),
+      );
+    return this.#breaks.some(
+      (each) => !explained.includes(each) && !this.#disturbances.isHeld(each.atMs, each.atMs),
     );
   }
 

@@ -30,7 +30,7 @@ export interface Probe {
 }
 
 export class LongPull {
-  /** Whether a probe has had no pull that lasted, or no message, or has waited in vain at the end of a pull. */
+  /** Whether a probe has had no pull that lasted, or no message, or has waited long and is no proven miss. */
   hasSkipped = false;
   #isWanted = false;
   /** The long pull that waits; null: none. */
@@ -79,10 +79,11 @@ export class LongPull {
     if (hasCome === null) return null;
     const fromMs = Date.now() + dueMs;
     await poll(UNTIL_OVER, () => hasCome() || this.#open !== pull || signal.aborted);
-    if (this.#open === pull) return hasCome() || null;
     const waitedMs = Date.now() - fromMs;
-    if (waitedMs >= OVERDUE_MS) return false;
-    this.hasSkipped ||= waitedMs >= SUSPECT_MS;
-    return null;
+    const isOpen = this.#open === pull;
+    if (!isOpen && waitedMs >= OVERDUE_MS) return false;
+    // A delivery that came late may have waited for a timer of the server, or only for a busy machine.
+    this.hasSkipped ||= waitedMs >= (isOpen ? OVERDUE_MS : SUSPECT_MS);
+    return (isOpen && hasCome()) || null;
   }
 }

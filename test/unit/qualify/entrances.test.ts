@@ -55,3 +55,12 @@ it.each([
     expect((await opened(disturbances, broken)).hadUnexplainedBreak).toBe(isUnexplained);
   },
 );
+
+it('an exit in an earlier freeze explains no break after the restart', async () => {
+  const disturbances = new Disturbances();
+  disturbances.hold('freeze', 0);
+  disturbances.exit('n1', 1);
+  disturbances.restart('n1', 2);
+  disturbances.release('freeze', 3);
+  expect((await opened(disturbances, ['n1'])).hadUnexplainedBreak).toBe(true);
+});

@@ -247,17 +247,23 @@ it.each([
 });
 
 it.each([
-  [5, [CALM_WORK], [MIXED_WORK]],
-  [150, [], []],
-])('a mirror that keeps old messages, and is read up to %i, names %j', (length, topics, mixed) => {
-  const [stream] = runOf('mirror', { pause: [0, 0] });
-  stream.watch.isTailed = true;
-  Object.assign(stream.origin!, { mayLackMessages: true });
-  for (let seq = 1; seq <= length; seq++) stream.watch.held.add(seq);
-  const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
-  expect(untestedInCalms(stream, disturbances)).toEqual(topics);
-  expect(noted(stream, 20_000, 40_000)).toEqual([[], ...mixed]);
-});
+  ['its origin', 5, [CALM_WORK], [MIXED_WORK]],
+  ['its origin', 150, [], []],
+  ['only itself', 5, [CALM_WORK], [MIXED_WORK]],
+  ['only itself', 150, [], []],
+])(
+  'a mirror with limits on %s, which is read up to %i, names %j',
+  (limited, length, topics, mixed) => {
+    const [stream] = runOf('mirror', { pause: [0, 0] });
+    stream.watch.isTailed = true;
+    Object.assign(stream, { mayLackMessages: true });
+    Object.assign(stream.origin!, { mayLackMessages: limited === 'its origin' });
+    for (let seq = 1; seq <= length; seq++) stream.watch.held.add(seq);
+    const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
+    expect(untestedInCalms(stream, disturbances)).toEqual(topics);
+    expect(noted(stream, 20_000, 40_000)).toEqual([[], ...mixed]);
+  },
+);
 
 it.each([
   [5_000, []],

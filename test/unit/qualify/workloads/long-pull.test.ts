@@ -25,3 +25,18 @@ it.each([
   pull.nextMs();
   expect([(await missed) === probe, pull.hasSkipped]).toEqual([isMissed, hasSkipped]);
 });
+
+it.each([
+  [2_000, false],
+  [6_000, true],
+])('a delivery that comes %i ms late to an open pull is named: %s', async (lateMs, isNamed) => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const pull = new LongPull();
+  const dueMs = Date.now();
+  const comeLate = (): boolean => Boolean(vi.setSystemTime(dueMs + lateMs));
+  const probe: Probe = { what: 'new message', ageMs: 0, send: () => Promise.resolve(comeLate) };
+  const missed = pull.firstMissed([probe], new AbortController().signal);
+  pull.nextMs();
+  expect([await missed, pull.hasSkipped]).toEqual([null, isNamed]);
+});
