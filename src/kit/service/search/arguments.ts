@@ -24,6 +24,7 @@ const FLAGS = [
   'staysOpen',
   'orderly',
   'pastAnswer',
+  'allHang',
   'idleClose',
 ] as const;
 
@@ -69,8 +70,10 @@ export function checkPoint(point: FaultPoint): void {
     if (fault !== 'killBeforeDependencyRequest')
       throw ruleError('arm', "hangsFor needs fault: 'killBeforeDependencyRequest'");
   }
-  if (point.pastAnswer === true && point.hangsFor === undefined)
-    throw ruleError('arm', "pastAnswer needs hangsFor, such as '5s'");
+  for (const key of ['pastAnswer', 'allHang'] as const) {
+    if (point[key] === true && point.hangsFor === undefined)
+      throw ruleError('arm', `${key} needs hangsFor, such as '5s'`);
+  }
   for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');

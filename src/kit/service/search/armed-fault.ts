@@ -94,6 +94,7 @@ export class ArmedFault {
   #hit: Hit | null = null;
   #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
+  #seeStep: ((step: TimedStep) => void) | null = null;
 
   constructor(
     point: FaultPoint,
@@ -322,6 +323,7 @@ export class ArmedFault {
   #onStep(step: TimedStep): void {
     this.recovery.add(step);
     this.circumstances.add(step);
+    if (this.#state === 'injecting') this.#seeStep?.(step);
     // A heartbeat would never let the services look idle.
     if (step.kind !== 'publish' && step.kind !== 'publishAck') this.#trigger.noteWork();
   }
@@ -357,6 +359,7 @@ export class ArmedFault {
         lagMs,
         handOver,
         circumstances: this.circumstances,
+        watchSteps: (see) => void (this.#seeStep = see),
         helpNow: () => this.#help.beginEarly(),
         untilPulled: (consumer) => this.#idleWait.beforeStepDown(service, consumer),
       };

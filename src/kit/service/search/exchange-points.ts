@@ -107,7 +107,7 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
 
 /**
  * A handler may do other work between a request that it does not await and its answer. Or it waits only for a time.
- * Without an answer to end it, a hang can let the service repeat its request, so kills also come sooner.
+ * A hang can let the service repeat its request, or undo what it did meanwhile, so kills also come sooner.
  */
 export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
   const shortMs = Math.max(HANG_MS_MIN, Math.ceil(2 * baseline.slowestHandlerMs));
@@ -116,9 +116,8 @@ export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
     const inHandlers = [...use.handlers, ...use.edges].flat();
     return eachExchange(use, 'request').flatMap((goal) => {
       const hanging = (ms: number): Goal[] => goalsWith({ hangsFor: `${ms}ms` }, [goal]);
-      return inHandlers.includes(goal) && goal.isUnconfirmed !== true
-        ? hanging(longMs)
-        : [goal, ...[...new Set([shortMs, longMs])].flatMap(hanging)];
+      const isAnswered = inHandlers.includes(goal) && goal.isUnconfirmed !== true;
+      return [goal, ...[...new Set(isAnswered ? [longMs] : [shortMs, longMs])].flatMap(hanging)];
     });
   });
 });

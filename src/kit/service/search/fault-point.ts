@@ -129,10 +129,12 @@ export interface FaultPoint {
   readonly orderly?: boolean;
   /** Of `dependencyOutage` at `idle` or `ready`, or with `quiet` or `begins: 'afterResponse'`: the dependency closes its connections, and refuses no new one. Default false. */
   readonly idleClose?: boolean;
-  /** Of `killBeforeDependencyRequest`: for up to this time, the kill waits for the next ack, term or reply for its message. It comes 100 ms after that. Default: it does not wait. */
+  /** Of `killBeforeDependencyRequest`: the kill comes at the next ack, term or reply for its message, or else 100 ms after this time. Default: after 100 ms. */
   readonly hangsFor?: string;
-  /** With `hangsFor`: no answer ends that wait. Default false. */
+  /** With `hangsFor`: no answer brings the kill forward. Default false. */
   readonly pastAnswer?: boolean;
+  /** With `hangsFor`: the later requests of that instance to that dependency hang too. Default false. */
+  readonly allHang?: boolean;
   /** Of `dependencyOutage` at an exchange: the dependency does the work, and goes away before or after its response. Default: it never gets the request. */
   readonly begins?: 'beforeResponse' | 'afterResponse';
 }

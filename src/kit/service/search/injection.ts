@@ -3,7 +3,7 @@ import { LockstepError, toErrorData } from '../../../base/errors.js';
 import type { Dependency } from '../outside/dependency.js';
 import type { Exchange } from '../outside/exchanges.js';
 import type { Unfinished } from '../proxy/in-hand.js';
-import type { Step } from '../proxy/traffic.js';
+import type { Step, TimedStep } from '../proxy/traffic.js';
 import type { ServerFaults } from '../server-faults.js';
 import type { Service } from '../service.js';
 import type { Stream } from '../stream.js';
@@ -48,6 +48,8 @@ export interface Injection extends FaultTarget, Hit {
   readonly gate: Gate;
   readonly recovery: Recovery;
   readonly circumstances: Circumstances;
+  /** Shows each step from now on, at the moment at which it passes. */
+  readonly watchSteps: (see: (step: TimedStep) => void) => void;
   /** Begins to redeliver early although the fault is not over. */
   readonly helpNow: () => void;
   /** At an idle point, waits until the service has a pull request open on this consumer. */

@@ -42,6 +42,7 @@ export function pointText(point: FaultPoint): string {
     point.begins === 'afterResponse' && 'after the response',
     point.hangsFor !== undefined && `hanging for ${point.hangsFor}`,
     point.pastAnswer === true && 'past the answer',
+    point.allHang === true && 'with all later requests',
     point.orderly === true && 'orderly close',
     point.idleClose === true && 'idle close',
   ];

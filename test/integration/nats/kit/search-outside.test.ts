@@ -97,6 +97,24 @@ onServers('the search outside NATS', () => {
         'forgets a job at its time-out',
         'pastAnswer: true',
       ],
+      [
+        'killBeforeDependencyRequest',
+        'stream',
+        'confirms, and repeats its write from memory',
+        "hangsFor: '5500ms'",
+      ],
+      [
+        'killBeforeDependencyRequest',
+        'door',
+        'takes its mark back at a time-out',
+        'its request was lost',
+      ],
+      [
+        'killBeforeDependencyRequest',
+        'stream',
+        'keeps a job in memory from its time-out',
+        'allHang: true',
+      ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],
@@ -142,6 +160,22 @@ onServers('the search outside NATS', () => {
         expect(lines.join('\n')).toMatch(says);
       },
     );
+
+    it('the test may repeat a rejected request while the first one hangs', () =>
+      withNats(async ({ nats }) => {
+        await using store = await openStore();
+        const point = { nth: 1, exchange: 1, hold: 2, hangsFor: '30s' };
+        nats.arm({ fault: 'killBeforeDependencyRequest', ...point });
+        const api = await nats.http();
+        const env = { DB: await nats.dependency(store.url), PORT: api.port, STATUS: 429 };
+        const MISTAKE = 'takes a running write for a done one';
+        await nats.service(PROGRAM, { cwd: IN_FIXTURES.cwd, env: { ...env, MISTAKE } });
+        const post = async (): Promise<number> =>
+          (await api.fetch('/a', { method: 'POST' })).status;
+        expect([await post(), await post()]).toEqual([429, 200]);
+        await nats.settled();
+        expect(store.keys).toEqual([]);
+      }, searches.onOneServer()));
 
     it('a correct service survives a kill at each of its requests, also of its last message', async () => {
       const { verdict, trials } = await searches.search(testOf('stream'), {

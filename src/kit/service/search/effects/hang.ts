@@ -21,7 +21,7 @@ interface Hang extends Ending {
   readonly hungMs: number;
   /** How long it took the service to end an attempt at its message; null: it ended none. */
   readonly endedAfterMs: number | null;
-  /** Whether a final answer has ended the hang. */
+  /** Whether a final answer has ended the hang. The kill then came at once, before later work could repair anything. */
   readonly wasCutShort: boolean;
 }
 
@@ -36,11 +36,12 @@ export function hangMsOf({ hangsFor }: FaultPoint): number {
  * @internal
  */
 export async function killUnderWay(on: Injection): Promise<Hang> {
-  const { exchange, service, step, point, parts } = on;
+  const { exchange, service, step, point, parts, gate } = on;
   exchange!.ending = 'hang';
+  const { steps, exchanges } = parts.traffic;
+  if (point.allHang === true) exchanges.hanging = exchange;
   const beganMs = timestamp();
   const message = step && service.proxies.observer.process.inHand.find(step);
-  const { steps } = parts.traffic;
   const from = steps.length;
   const isEnd = (each: TimedStep): boolean =>
     step !== null && each.handling !== undefined && messageKey(each) === messageKey(step);
@@ -50,20 +51,34 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
     return ends.length === 0 ? (message?.finishedMs ?? null) !== null : ends.some(isFinalAnswer);
   };
   const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
-  const wasCutShort = await poll(
-    pace,
-    () => (point.pastAnswer !== true && isAnswered()) || parts.signal.aborted,
-  );
+  const isOver = (): boolean => (point.pastAnswer !== true && isAnswered()) || parts.signal.aborted;
+  let isRepeatDue = false;
+  const atTheFrame = new Promise<true>((resolve) => {
+    on.watchSteps((each) => {
+      if (!isEnd(each)) return;
+      isRepeatDue = each.rejection !== undefined;
+      if (isOver()) resolve(true);
+    });
+  });
+  const look = (): boolean => {
+    if (isOver()) return true;
+    // Only the test repeats a rejected request, and that counts as its next message.
+    if (isRepeatDue) isRepeatDue = gate.letOneThrough() === null;
+    return false;
+  };
+  const wasCutShort = await Promise.race([atTheFrame, poll(pace, look)]);
   const endedMs = message?.finishedMs ?? steps.slice(from).find(isEnd)?.atMs;
-  await passes(UNDER_WAY_MS, parts.signal);
+  if (!wasCutShort) await passes(UNDER_WAY_MS, parts.signal);
+  exchanges.hanging = null;
   const seen = { hungMs: timestamp() - beganMs, wasCutShort };
   const endedAfterMs = endedMs === undefined ? null : endedMs - beganMs;
   return { ...(await endProcess('SIGKILL', on)), ...seen, endedAfterMs };
 }
 
 /**
- * A service that went on in spite of the hang has left two moments untried: before it did, since it may have
- * repeated the request by then, and long after its answer, when a time-out of the request has fired.
+ * A service that went on in spite of the hang has left three moments untried: before it did, since it may have
+ * repeated the request by then, soon after its answer, and long after it, when a time-out of the request has fired.
+ * By then a retry may have got through, so one trial lets none.
  *
  * @internal
  */
@@ -75,7 +90,13 @@ export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
     ...((hang.endedAfterMs ?? 0) > UNDER_WAY_MS
       ? [{ hangsFor: `${Math.max(1, earlierMs)}ms` }]
       : []),
-    ...(hang.wasCutShort ? [{ pastAnswer: true }] : []),
+    ...(hang.wasCutShort
+      ? [
+          { hangsFor: `${Math.max(1, Math.ceil(hang.hungMs))}ms`, pastAnswer: true },
+          { pastAnswer: true },
+          { pastAnswer: true, allHang: true },
+        ]
+      : []),
   ];
   return { ...proof, text: `${proof.text}, after ${duration(hang.hungMs)}`, further };
 }

@@ -47,6 +47,7 @@ it.each([
   { fault: 'loseDependencyRequest' },
   { hangsFor: 'long' },
   { hangsFor: undefined, pastAnswer: true },
+  { hangsFor: undefined, allHang: true },
 ])('hangsFor is refused with %o', (change) => {
   const point = { fault: 'killBeforeDependencyRequest', hangsFor: '1s' } as const;
   expect(() => checkPoint(point)).not.toThrow();

@@ -686,7 +686,7 @@ it('the last message that writes gets its points, although most only read', () =
 
 it.each([
   ['ack', ['0', '1000ms', '5500ms']],
-  ['nak', ['5500ms']],
+  ['nak', ['0', '5500ms']],
 ])('without any %s, the first request of a handler hangs for %j', (lacking, hangs) => {
   const baseline = baselineOf(trialOf([50, 100, 150], 450, createPrng(1)));
   const steps = stepsOf(MESSAGES).filter(({ kind }) => kind !== lacking);
@@ -701,7 +701,7 @@ it.each([
   );
 });
 
-it('an exchange that ends after the ack also meets a kill at once', () => {
+it('an exchange that ends after the ack also meets a short hang', () => {
   const exchanges = onConnection(
     MESSAGES.flatMap(({ beganMs }) => [
       [beganMs + 1, 50, 1] as const,
@@ -713,5 +713,5 @@ it('an exchange that ends after the ack also meets a kill at once', () => {
   const seen = points.flatMap(({ at, exchange, hangsFor }) =>
     at === 'ready' ? [] : `${exchange} ${hangsFor ?? 0}`,
   );
-  expect(new Set(seen)).toEqual(new Set(['1 5500ms', '2 5500ms', '2 1000ms', '2 0']));
+  expect(new Set(seen)).toEqual(new Set(['1 0', '1 5500ms', '2 0', '2 1000ms', '2 5500ms']));
 });
