@@ -161,21 +161,21 @@ onServers('the search outside NATS', () => {
       },
     );
 
-    it('the test may repeat a rejected request while the first one hangs', () =>
-      withNats(async ({ nats }) => {
+    it('the repeat of a rejected request is not held back as the last message of the test', async () => {
+      const test: SearchedTest = async ({ nats }) => {
         await using store = await openStore();
-        const point = { nth: 1, exchange: 1, hold: 2, hangsFor: '30s' };
-        nats.arm({ fault: 'killBeforeDependencyRequest', ...point });
         const api = await nats.http();
-        const env = { DB: await nats.dependency(store.url), PORT: api.port, STATUS: 429 };
         const MISTAKE = 'takes a running write for a done one';
-        await nats.service(PROGRAM, { cwd: IN_FIXTURES.cwd, env: { ...env, MISTAKE } });
-        const post = async (): Promise<number> =>
-          (await api.fetch('/a', { method: 'POST' })).status;
-        expect([await post(), await post()]).toEqual([429, 200]);
+        const env = { DB: await nats.dependency(store.url), PORT: api.port, STATUS: 429, MISTAKE };
+        await nats.service(PROGRAM, { cwd: IN_FIXTURES.cwd, env });
+        for (const id of IDS.slice(0, 3))
+          while (!(await api.fetch(`/${id}`, { method: 'POST' })).ok) await sleep(50);
         await nats.settled();
-        expect(store.keys).toEqual([]);
-      }, searches.onOneServer()));
+        expect(store.keys).toEqual(expect.arrayContaining(IDS.slice(0, 3)));
+      };
+      const { lines } = await searches.search(test, { only: ['killBeforeDependencyRequest'] });
+      expect(lines[0]).toMatch(/^failed at .*receive 2, .*hanging for 5500ms/);
+    });
 
     it('a correct service survives a kill at each of its requests, also of its last message', async () => {
       const { verdict, trials } = await searches.search(testOf('stream'), {

@@ -36,7 +36,7 @@ export function hangMsOf({ hangsFor }: FaultPoint): number {
  * @internal
  */
 export async function killUnderWay(on: Injection): Promise<Hang> {
-  const { exchange, service, step, point, parts, gate } = on;
+  const { exchange, service, step, point, parts } = on;
   exchange!.ending = 'hang';
   const { steps, exchanges } = parts.traffic;
   if (point.allHang === true) exchanges.hanging = exchange;
@@ -62,8 +62,7 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
   });
   const look = (): boolean => {
     if (isOver()) return true;
-    // Only the test repeats a rejected request, and that counts as its next message.
-    if (isRepeatDue) isRepeatDue = gate.letOneThrough() === null;
+    if (isRepeatDue) isRepeatDue = !letRepeatThrough(on);
     return false;
   };
   const wasCutShort = await Promise.race([atTheFrame, poll(pace, look)]);
@@ -73,6 +72,13 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
   const seen = { hungMs: timestamp() - beganMs, wasCutShort };
   const endedAfterMs = endedMs === undefined ? null : endedMs - beganMs;
   return { ...(await endProcess('SIGKILL', on)), ...seen, endedAfterMs };
+}
+
+/** Only the test repeats a rejected request, which counts as its next message. `recoverWithin` needs its last one. */
+function letRepeatThrough({ gate, options }: Injection): boolean {
+  return options.recoverWithin === undefined
+    ? gate.letNextThrough()
+    : gate.letOneThrough() !== null;
 }
 
 /**
