@@ -29,6 +29,7 @@ import type { Command, ServiceFunction } from './program.js';
 import { ClientObserver } from './proxy/client-observer.js';
 import { ClientProxies, type ProxiedServers } from './proxy/client-proxies.js';
 import { STEPS_MAX, Traffic } from './proxy/traffic.js';
+import { RejectedRequests } from './rejected-requests.js';
 import { sendRequest, type Reply, type RequestOptions } from './request.js';
 import { checkArmOptions, checkPoint } from './search/arguments.js';
 import { ArmedFault, type Expected } from './search/armed-fault.js';
@@ -112,6 +113,7 @@ export class NatsFixture implements AsyncDisposable {
       servers: cluster.servers.map(({ name }) => name),
       client: new TestbedClient(cluster, settings),
       traffic,
+      rejected: new RejectedRequests(),
       faults: new FaultLog(),
       healings: new HealTimers(),
       waits: new Waits(),

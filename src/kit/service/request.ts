@@ -7,7 +7,7 @@ import { failureOf, hasNoResponders } from '../../nats/jetstream/requests.js';
 import { seenInError, type Look, type Within } from '../../testbed/until.js';
 import { byName, bytesOf, checkSubject } from './messages.js';
 import { unlessDebugging } from './patience.js';
-import { labelOf } from './proxy/client-observer.js';
+import { labelOf, SERVICE_ERROR } from './proxy/client-observer.js';
 import type { TestParts } from './test-parts.js';
 
 /** The options of a request to a service. */
@@ -70,7 +70,7 @@ export async function sendRequest(
         return seen;
       }
     });
-  await waits.guard(beforeSend('single', subject));
+  await waits.guard(beforeSend(parts.rejected.positionOf(label), subject));
   const { within = parts.defaultWithin() } = options;
   const pausedMs = pausedMsOf(options);
   const reply = await waits.guard(
@@ -78,6 +78,9 @@ export async function sendRequest(
       pausedMs,
     }),
   );
-  if (reply !== null) return reply;
-  throw new LockstepError('timeout', `the request on ${subject} got no reply within ${timeout}`);
+  if (reply === null)
+    throw new LockstepError('timeout', `the request on ${subject} got no reply within ${timeout}`);
+  const isRejected = Object.keys(reply.headers).some((name) => SERVICE_ERROR.test(`${name}:`));
+  if (isRejected && parts.isUnderFault()) parts.rejected.add(label);
+  return reply;
 }

@@ -6,9 +6,10 @@ import type { FaultLog } from './fault-log.js';
 import type { HealTimers } from './healings.js';
 import type { Patience } from './patience.js';
 import type { Traffic } from './proxy/traffic.js';
+import type { RejectedRequests } from './rejected-requests.js';
 
-/** Where a message of the test stands in its call: before others, after them, or alone. */
-export type Position = 'early' | 'last' | 'single';
+/** Where a message of the test stands in its call: before others, after them, or alone. A `repeat` is alone, and was rejected under a fault. */
+export type Position = 'early' | 'last' | 'single' | 'repeat';
 
 /** The stream and the subject to which the test publishes a message. */
 export interface Destination {
@@ -21,6 +22,7 @@ export interface TestParts {
   readonly servers: readonly string[];
   readonly client: TestbedClient;
   readonly traffic: Traffic;
+  readonly rejected: RejectedRequests;
   readonly faults: FaultLog;
   readonly healings: HealTimers;
   readonly waits: Waits;

@@ -1100,7 +1100,7 @@ it('each HTTP port of a service gets a point on a route that they share', () => 
     ];
   });
   const baseline = baselineOf([], { steps });
-  expect(pointsOf(baseline, 'loseReply').map(({ nth }) => nth)).toEqual([2, 5]);
+  expect(pointsOf(baseline, 'loseReply').map(({ nth }) => nth)).toEqual([2, 5, 6]);
   expect(kindsMissingIn(steps.slice(-2), baseline.services[0]!, [])).toEqual([
     'http.> on its HTTP port 2',
   ]);

@@ -6,6 +6,7 @@ import { checkKeys, refusal } from '../../../io/usage-errors.js';
 import { passes } from '../../../io/waits.js';
 import type { Look, Within } from '../../../testbed/until.js';
 import { unlessDebugging } from '../patience.js';
+import { fingerprintOf } from '../proxy/digest.js';
 import { quietAfterTest, type TestParts } from '../test-parts.js';
 import { BODY_MAX_BYTES, FAILURE_HEADER, subjectOf } from './gateway.js';
 
@@ -72,16 +73,26 @@ export class FrontDoor {
       throw refusal('fetch', path, "a path, such as '/orders'");
     if (!this.#isGiven())
       throw ruleError('fetch', 'no service has this port: start one with env: { PORT: api.port }');
-    const { beforeSend, defaultWithin, pausedMsOf, patience } = this.#parts;
+    const { beforeSend, defaultWithin, pausedMsOf, patience, rejected, isUnderFault } = this.#parts;
     const { timeout = '32s', retry = true } = options;
     const timeoutMs = parsePositiveDuration('fetch: timeout', unlessDebugging(timeout));
     const request = new Request(this.url + path, { redirect: 'manual', ...init });
     const what = `a response to ${request.method} ${path.split('?', 1)[0]!}`;
     const look = (): Promise<Look<Response>> => this.#attempt(request, timeoutMs, retry);
-    await beforeSend('single', subjectOf(request.method, new URL(request.url).pathname));
+    const label = fingerprintOf(
+      `${request.method} ${path}`,
+      typeof init.body === 'string' ? init.body : '',
+    );
+    await beforeSend(
+      rejected.positionOf(label),
+      subjectOf(request.method, new URL(request.url).pathname),
+    );
     const { within = defaultWithin() } = options;
     const pausedMs = pausedMsOf(options);
-    return patience.until(what, { within }, look, { pausedMs });
+    const response = await patience.until(what, { within }, look, { pausedMs });
+    const isRejected = response.status >= 400 && !response.headers.has(FAILURE_HEADER);
+    if (isRejected && isUnderFault()) rejected.add(label);
+    return response;
   }
 
   async #attempt(request: Request, timeoutMs: number, retry: boolean): Promise<Look<Response>> {

@@ -30,7 +30,7 @@ import { storedLabel, type OpenRequest, type Step, type Traffic } from './traffi
 
 const STATUS = /^NATS\/1\.0 \d/;
 const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
-const SERVICE_ERROR = /^Nats-Service-Error(-Code)?:/im;
+export const SERVICE_ERROR = /^Nats-Service-Error(-Code)?:/im;
 const ERROR_CODE = /^Nats-Service-Error-Code: *(\S.{0,119})/im;
 const ID = /^Nats-Msg-Id:.*/im;
 export const INBOX = '_INBOX.';

@@ -290,7 +290,8 @@ export class ArmedFault {
       return;
     }
     const { hold } = this.#point;
-    const isHeld = hold !== 0 && (position === 'last' || number >= (hold ?? Infinity));
+    const isDue = position === 'last' || (position !== 'repeat' && number >= (hold ?? Infinity));
+    const isHeld = hold !== 0 && isDue;
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
     if (isHeld && (this.#trigger.kind !== 'test' || isAtRest(this.#point)))
       await this.#untilPoint(watched, number);

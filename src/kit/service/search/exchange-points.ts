@@ -96,7 +96,7 @@ function eachExchange(use: Use, part: ExchangePart): Goal[] {
 
 /** A client may take an orderly close for that of an idle connection, and repeat its request. Or it takes it for a success. */
 export function atResetsAndCloses(part: ExchangePart): PointFinder {
-  const find = part === 'request' ? alsoAtLast(atExchanges(part)) : atExchanges(part);
+  const find = alsoAtLast(atExchanges(part));
   return (setting) => {
     const goals = find(setting);
     if ('cause' in goals) return goals;

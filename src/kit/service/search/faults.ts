@@ -176,7 +176,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   loseReply: row({
     frame: { at: 'reply', passes: false },
     hits: 'reply',
-    points: atFrames('reply', { tries: 1 }),
+    points: atFrames('reply', { tries: 1, edges: ['last'] }),
     effect: loseReply,
     proof: askedAgain,
     happens: 'A reply or an HTTP response is lost, and the service goes on running.',
@@ -261,7 +261,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: killUnderWay,
     proof: hungUntilTheKill,
     happens:
-      'A request to a dependency hangs, and is lost when the service is killed 100 ms later. In a second trial (`hanging for 5500ms`) the kill comes at the next ack, term or reply for its message, or else after 5.5 s. HTTP 429 and 5xx do not count. After a rejection the next message of the test is not held back, since it may be a repeat. With `recoverWithin` its last one is. ' +
+      'A request to a dependency hangs, and is lost when the service is killed 100 ms later. In a second trial (`hanging for 5500ms`) the kill comes at the next ack, term or reply for its message, or else after 5.5 s. HTTP 429 and 5xx do not count. ' +
       'If an answer ended the hang, three more trials go `past the answer`: by 100 ms, for the whole time, and for that time `with all later requests` hanging too. If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
       'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer.',
     shows:

@@ -34,13 +34,6 @@ export class Gate {
     });
   }
 
-  /** Also one that is not spare. Returns whether any was waiting. */
-  letNextThrough(): boolean {
-    const waiter = this.#waiters?.shift();
-    waiter?.pass();
-    return waiter !== undefined;
-  }
-
   /** Returns that message; null: no spare message that fits is waiting. */
   letOneThrough(
     fits: (destination: Destination | null) => boolean = () => true,

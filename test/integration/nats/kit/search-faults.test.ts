@@ -614,7 +614,7 @@ onServers('the faults of the search', () => {
         await nats.settled();
       };
       const { verdict, trials } = await searches.search(test, { only: ['loseReply'] });
-      expect([verdict, trials.map(({ point }) => point?.nth)]).toEqual(['ok', [undefined, 2]]);
+      expect([verdict, trials.map(({ point }) => point?.nth)]).toEqual(['ok', [undefined, 2, 5]]);
     });
 
     it('a stream with another name in each trial ends the search at its first point', async () => {

@@ -177,6 +177,20 @@ onServers('the search outside NATS', () => {
       expect(lines[0]).toMatch(/^failed at .*receive 2, .*hanging for 5500ms/);
     });
 
+    it('the repeats of a rejected request meet the outage, and a new request does not', () =>
+      withNats(async ({ nats }) => {
+        await using store = await openStore();
+        nats.arm({ fault: 'dependencyOutage', nth: 1, exchange: 1, hold: 2 }, { outageFor: '10s' });
+        const env = { DB: await nats.dependency(store.url), MISTAKE: 'confirms its third attempt' };
+        await nats.service(PROGRAM, { ...IN_FIXTURES, env });
+        const errors = [];
+        for (const id of ['a', 'a', 'a', 'b'])
+          errors.push((await nats.request('add', id)).headers['nats-service-error']);
+        await nats.settled();
+        expect(errors).toEqual(['try again', 'try again', undefined, undefined]);
+        expect(store.keys.filter((key) => IDS.includes(key))).toEqual(['b']);
+      }, searches.onOneServer()));
+
     it('a correct service survives a kill at each of its requests, also of its last message', async () => {
       const { verdict, trials } = await searches.search(testOf('stream'), {
         only: ['killBeforeDependencyRequest'],
@@ -277,6 +291,7 @@ onServers('the search outside NATS', () => {
         [
           all,
           all,
+          all,
           all.flatMap((place) => [place, place]),
           'ready',
           'idle',
@@ -291,7 +306,7 @@ onServers('the search outside NATS', () => {
           .map((place) => `${place} passed`),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 34: /.test(line))).toHaveLength(34);
+      expect(progress.filter((line) => /^\d+ of 38: /.test(line))).toHaveLength(38);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 

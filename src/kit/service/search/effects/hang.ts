@@ -52,33 +52,18 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
   };
   const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
   const isOver = (): boolean => (point.pastAnswer !== true && isAnswered()) || parts.signal.aborted;
-  let isRepeatDue = false;
   const atTheFrame = new Promise<true>((resolve) => {
     on.watchSteps((each) => {
-      if (!isEnd(each)) return;
-      isRepeatDue = each.rejection !== undefined;
-      if (isOver()) resolve(true);
+      if (isEnd(each) && isOver()) resolve(true);
     });
   });
-  const look = (): boolean => {
-    if (isOver()) return true;
-    if (isRepeatDue) isRepeatDue = !letRepeatThrough(on);
-    return false;
-  };
-  const wasCutShort = await Promise.race([atTheFrame, poll(pace, look)]);
+  const wasCutShort = await Promise.race([atTheFrame, poll(pace, isOver)]);
   const endedMs = message?.finishedMs ?? steps.slice(from).find(isEnd)?.atMs;
   if (!wasCutShort) await passes(UNDER_WAY_MS, parts.signal);
   exchanges.hanging = null;
   const seen = { hungMs: timestamp() - beganMs, wasCutShort };
   const endedAfterMs = endedMs === undefined ? null : endedMs - beganMs;
   return { ...(await endProcess('SIGKILL', on)), ...seen, endedAfterMs };
-}
-
-/** Only the test repeats a rejected request, which counts as its next message. `recoverWithin` needs its last one. */
-function letRepeatThrough({ gate, options }: Injection): boolean {
-  return options.recoverWithin === undefined
-    ? gate.letNextThrough()
-    : gate.letOneThrough() !== null;
 }
 
 /**

@@ -13,6 +13,7 @@ import { Outside } from '../../../../../src/kit/service/outside/outside.js';
 import { Patience } from '../../../../../src/kit/service/patience.js';
 import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+import { RejectedRequests } from '../../../../../src/kit/service/rejected-requests.js';
 
 function setUp() {
   const { signal } = new AbortController();
@@ -21,6 +22,7 @@ function setUp() {
   const parts = {
     traffic,
     faults,
+    rejected: new RejectedRequests(),
     signal,
     ...waits,
     beforeSend: () => undefined,
