@@ -13,13 +13,18 @@ import {
 import { withTermsDownstream } from '../../../src/kit/service/search/downstream.js';
 import { Coverage } from '../../../src/kit/service/search/coverage.js';
 import type { FaultPoint, ServiceFault } from '../../../src/kit/service/search/fault-point.js';
+import { SERVICE_FAULTS } from '../../../src/kit/service/search/faults.js';
 import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';
 import {
   deliveryName,
   newInputsIn,
   withOccurrences,
 } from '../../../src/kit/service/search/paths.js';
-import { planSearch, type PlanOptions } from '../../../src/kit/service/search/plan.js';
+import {
+  planSearch,
+  type PlanOptions,
+  type SearchPlan,
+} from '../../../src/kit/service/search/plan.js';
 import { mixedPublishes } from '../../../src/kit/service/search/publish-sites.js';
 import type { Trial } from '../../../src/kit/service/search/report.js';
 import { connectionsMet, sourcesMet } from '../../../src/kit/service/search/late-sources.js';
@@ -63,6 +68,13 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
     elapsedMs: 0,
     isOpaque: false,
     isCut: false,
+  };
+}
+
+/** Without the trials to which `recoverWithin` does not apply. */
+function timedPlan(baseline: Baseline, options: PlanOptions): Pick<SearchPlan, 'trials'> {
+  return {
+    trials: planSearch(baseline, options).trials.filter(({ isUntimed }) => isUntimed !== true),
   };
 }
 
@@ -264,7 +276,7 @@ it.each([
       }),
     )
     .map((times, at) => ({ ...times, subject: at % 2 === 0 ? 'in.created' : 'in.paid' }));
-  const { trials } = planSearch(baselineOf(messages), { ...optionsOf('randomKill'), arm });
+  const { trials } = timedPlan(baselineOf(messages), { ...optionsOf('randomKill'), arm });
   const own = trials.filter(({ goal }) => goal.handler?.of.startsWith('a smaller batch'));
   const places = new Set(own.map(({ point }) => `${point.subject} ${point.nth} ${point.hold}`));
   expect([...places]).toEqual(number === null ? [] : [`in.paid ${number / 2} 0`]);
@@ -510,7 +522,7 @@ describe('the paths through a handler', () => {
   it('hold no message back, but for the usual one and for a recovery', () => {
     const baseline = publishing(inTurn([{}, {}, {}, { end: 'term' }, {}]));
     const unheld = (fault: ServiceFault, arm = {}): Set<unknown> => {
-      const { trials } = planSearch(baseline, { ...optionsOf(fault), arm });
+      const { trials } = timedPlan(baseline, { ...optionsOf(fault), arm });
       return new Set(trials.flatMap(({ point }) => (point.hold === 0 ? point.nth : [])));
     };
     for (const fault of ['randomKill', 'refusePublish'] as const)
@@ -532,7 +544,7 @@ describe('the paths through a handler', () => {
     const proof = { ...proved(''), deliveries: [delivery] };
     for (const { point, goal } of plan.trials) {
       const trial = { point, outcome: 'passed' } as Trial;
-      coverage.add({ trial, proof, failure: null, baseline: null }, goal);
+      coverage.add({ trial, proof, arm: {}, failure: null, baseline: null }, goal);
     }
     const text =
       'some points of losePublish in the handler of IN before a term, which may have met other messages';
@@ -596,11 +608,22 @@ it('a partition also meets an idle service, if its consumer expires soon', () =>
 it('kills also meet the first and the last ack, unless a recovery has to follow', () => {
   const baseline = baselineOf(work([20, 20], 'serial', () => 0));
   const places = (fault: ServiceFault, arm = {}): unknown[] =>
-    planSearch(baseline, { ...optionsOf(fault), arm }).trials.map(({ point }) => point.nth);
+    timedPlan(baseline, { ...optionsOf(fault), arm }).trials.map(({ point }) => point.nth);
   expect(places('killBeforeAck', { redelivery: 'ackWait' })).toEqual([3, 3, 1, 10]);
   expect(places('killBeforeAck', { recoverWithin: '5s' })).not.toContain(10);
   expect(places('killAfterAck')).toEqual([3, 4, 5, 10]);
   expect(places('killAfterAck', { recoverWithin: '5s' })).toEqual([3, 4, 5]);
+});
+
+it.each([false, true])('recoverWithin takes no point away, with siblings: %s', (hasSiblings) => {
+  const baseline = baselineOf(
+    work([20, 20], 'serial', () => 0),
+    { hasSiblings },
+  );
+  const pointsWith = (arm: object): FaultPoint[] =>
+    planSearch(baseline, { ...optionsOf(...SERVICE_FAULTS), arm }).trials.map(({ point }) => point);
+  expect(pointsWith({}).length).toBeGreaterThan(20);
+  expect(pointsWith({ recoverWithin: '5s' })).toEqual(expect.arrayContaining(pointsWith({})));
 });
 
 it.each<[ServiceFault, boolean, object, (keyof FaultPoint)[]]>([
@@ -617,7 +640,7 @@ it.each<[ServiceFault, boolean, object, (keyof FaultPoint)[]]>([
     work([20, 20], 'serial', () => 0),
     { hasSiblings },
   );
-  const { trials } = planSearch(baseline, { ...optionsOf(fault), arm });
+  const { trials } = timedPlan(baseline, { ...optionsOf(fault), arm });
   const used = (['dueAtStart', 'sameInstance'] as const).filter((flag) =>
     trials.some(({ point }) => point[flag]),
   );
@@ -667,7 +690,7 @@ describe('an instance with siblings has to work again after every fault', () => 
     ['have to recover in time', shared, { recoverWithin: '5s' }, []],
   ])('and what the others have to do, if they %s', (_, steps, arm, expected) => {
     const baseline = baselineOf(messages, { hasSiblings: true, steps });
-    const { trials } = planSearch(baseline, { ...optionsOf(...faults, 'serverRestart'), arm });
+    const { trials } = timedPlan(baseline, { ...optionsOf(...faults, 'serverRestart'), arm });
     const others = trials.map(({ point }) => point).filter(({ alone }) => alone === undefined);
     expect(
       others.map((point) => [
@@ -1309,7 +1332,7 @@ describe('the result', () => {
         exits: 0,
         earlyRedeliveries: 0,
       } as Trial;
-      coverage.add({ trial, proof, failure: null, baseline: null }, goal);
+      coverage.add({ trial, proof, arm: {}, failure: null, baseline: null }, goal);
     }
     const lines = resultLines(coverage, 'a server', 0);
     return { outcome: coverage.decision.outcome, first: lines[0], last: lines.at(-1) };
@@ -1485,7 +1508,7 @@ describe('the result', () => {
       const proof = proofOf(point);
       const outcome = proof.miss === null ? 'passed' : 'undecided';
       const trial = { point: { ...point, delay: '1ms' }, outcome } as Trial;
-      coverage.add({ trial, proof, failure: null, baseline: null }, goal);
+      coverage.add({ trial, proof, arm: {}, failure: null, baseline: null }, goal);
     }
     expect([plan.trials.length > 1, coverage.decision.outcome]).toEqual([true, 'passed']);
   });
@@ -1494,7 +1517,7 @@ describe('the result', () => {
     const options = { ...optionsOf('killBeforeTerm'), ignore: [] };
     const coverage = new Coverage(baselineOf(slow), null, options);
     const trial = { point: { fault: 'killBeforeTerm', nth: 1 }, outcome: 'passed' } as Trial;
-    const run = { trial, proof: proved(''), failure: null, baseline: null };
+    const run = { trial, proof: proved(''), arm: {}, failure: null, baseline: null };
     coverage.add(run, { points: [{ nth: 2 }, { nth: 3 }] }, { replaced: { nth: 3 } });
     expect(coverage.notTested).toContain('killBeforeTerm (term 3), which was not reached');
   });
@@ -1512,6 +1535,7 @@ describe('the result', () => {
       trial: { point, outcome: end === 'passed' ? 'passed' : 'undecided' } as Trial,
       proof: end === 'missed' ? missed('noEffect', '') : proved(''),
       failure: end === 'timedOut' ? ({} as never) : null,
+      arm: {},
       baseline: null,
     });
     const [first, last] = [
@@ -1535,7 +1559,7 @@ describe('the result', () => {
       const proof = nth === 3 ? missed('unreached', '') : proved('');
       const outcome = nth === 3 ? 'undecided' : 'passed';
       const trial = { point: { fault: 'killAfterAck', nth }, outcome } as Trial;
-      coverage.add({ trial, proof, failure: null, baseline: null }, goal);
+      coverage.add({ trial, proof, arm: {}, failure: null, baseline: null }, goal);
     }
     expect(coverage.notTested.filter((each) => each.includes('not reached'))).toEqual([
       'killAfterAck (ack 3), which was not reached',
@@ -1604,7 +1628,7 @@ describe('the result', () => {
       const point = { fault: 'loseDependencyRequest', dependency } as const;
       const trial = { point, outcome: 'passed' } as Trial;
       coverage.add(
-        { trial, proof: proved(''), failure: null, baseline: null },
+        { trial, proof: proved(''), arm: {}, failure: null, baseline: null },
         { points: [point] },
       );
       return coverage.notTested.filter((text) => text.startsWith('a handler that fails'));
@@ -1636,7 +1660,7 @@ describe('the result', () => {
     } as Trial;
     for (const delay of ['2ms', '3ms'])
       coverage.add(
-        { trial, proof: proved(''), failure: null, baseline: null },
+        { trial, proof: proved(''), arm: {}, failure: null, baseline: null },
         { points: [{ delay }] },
       );
     const lines = resultLines(coverage, 'a server', 0);

@@ -62,7 +62,7 @@ export interface Detour {
   readonly replaced?: Point | undefined;
 }
 
-interface Result extends Pick<TrialRun, 'trial' | 'proof'>, Pick<Detour, 'replaced'> {
+interface Result extends Pick<TrialRun, 'trial' | 'arm' | 'proof'>, Pick<Detour, 'replaced'> {
   /** What its proof counts for: its goal, or for a further trial a copy that no other trial has. */
   readonly need: Goal | null;
   /** Null: the trial without a fault. */
@@ -85,10 +85,10 @@ export class Coverage {
     this.#options = options;
   }
 
-  add({ trial, proof, failure }: TrialRun, goal: Goal | null, detour: Detour = {}): void {
+  add({ trial, arm, proof, failure }: TrialRun, goal: Goal | null, detour: Detour = {}): void {
     const { isFurther = false, replaced } = detour;
     const need = isFurther && goal !== null ? { ...goal } : goal;
-    this.#results.push({ trial, proof, goal, need, replaced, isFailure: failure !== null });
+    this.#results.push({ trial, arm, proof, goal, need, replaced, isFailure: failure !== null });
   }
 
   /** Without those that tested nothing, unless nothing took their place. */
@@ -193,6 +193,7 @@ export class Coverage {
       ...this.#withoutLaterWork(),
       ...this.#kindsWithoutLaterWork(),
       ...this.#kindsSentTooEarly(),
+      ...this.#untimed(),
       ...this.#substitutes(),
       ...this.#missedPaths(),
       ...(early ? ['the full ack wait'] : []),
@@ -370,6 +371,16 @@ export class Coverage {
     return missing.length === 0
       ? []
       : [`new messages of ${kinds} after ${counted(missing.length, 'fault')}`];
+  }
+
+  #untimed(): string[] {
+    if (this.#options.arm.recoverWithin === undefined) return [];
+    const { length } = this.#results.filter(
+      ({ trial, arm }) => trial.outcome === 'passed' && arm.recoverWithin === undefined,
+    );
+    return length === 0
+      ? []
+      : [`recoverWithin in ${counted(length, 'trial')} (they need not leave work to time)`];
   }
 
   /** A point that was tried another way may test less than the planned one. */

@@ -138,7 +138,7 @@ function lose(at: 'ack' | 'term', frame: string, finds: string): SearchFault {
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforeAck: killBeforeEnd(
     'ack',
-    'The service is killed, and its ack is lost. In one more trial (`due at its start`), the message is due again before the service starts. That needs a single instance, and early redeliveries without `recoverWithin`.',
+    'The service is killed, and its ack is lost. In one more trial (`due at its start`), the message is due again before the service starts. That needs a single instance, and early redeliveries.',
     'A redelivery is counted twice.',
   ),
   killAfterAck: killAfter('ack', 'ack', 3, 'It acknowledges before it writes.'),
@@ -167,7 +167,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killAfterPublish: killAfter('publish', 'message', 2, 'It publishes again without a message id.'),
   killBeforeReply: killBeforeEnd(
     'reply',
-    'The service is killed, and its reply is lost. In one more trial (`due at its start`), `nats.request()` repeats the request as soon as the service has subscribed. That needs a single instance, a kind that only `nats.request()` sends, and no `recoverWithin`.',
+    'The service is killed, and its reply is lost. In one more trial (`due at its start`), `nats.request()` repeats the request as soon as the service has subscribed. That needs a single instance, and a kind that only `nats.request()` sends.',
     'A repeated request takes effect twice.',
   ),
   killAfterReply: killAfter('reply', 'reply', 3, 'It replies before it writes.'),
@@ -203,7 +203,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: connection.lostTheResponse,
     happens:
       'A stream stores a message, and the connection breaks before the response arrives. ' +
-      'If the publish is for a message that comes again, and without `recoverWithin`, a second trial (`open connection`) loses only the response. ' +
+      'If the publish is for a message that comes again, a second trial (`open connection`) loses only the response. ' +
       'In a third (`for long`) "no responders" follows for 10 s, unless a service relies on a duplicate window of less than 2 min.',
     shows:
       'The connection was reset at that frame, or the response was withheld. A pass counts the refusals, or says that no retry met one.',
@@ -262,7 +262,9 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: hungUntilTheKill,
     happens:
       'A request to a dependency hangs, and is lost when the service is killed 100 ms later. In a second trial (`hanging for 5500ms`) the kill comes at the next ack, term or reply for its message, or else after 5.5 s. HTTP 429 and 5xx do not count. ' +
-      'If an answer ended the hang, three more trials go `past the answer`: by 100 ms, for the whole time, and for that time `with all later requests` hanging too. If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
+      'If an answer ended the hang, three more trials go `past the answer`: by 100 ms, for the whole time, and for that time `with all later requests` hanging too. That last one also follows a nak or an error. ' +
+      'The two long ones hold no message back, and if the service accepts a further request of that kind in one, another trial ends 100 ms after that reply. ' +
+      'If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
       'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer.',
     shows:
       'The request was withheld, and the connections of the service closed. A pass says how long it hung.',

@@ -18,6 +18,8 @@ export interface PlannedTrial {
   readonly point: FaultPoint;
   /** Trials with the same goal have the same object here. */
   readonly goal: Goal;
+  /** It runs without the search's `recoverWithin`, because it may leave no work to time. */
+  readonly isUntimed?: boolean;
 }
 
 export interface SearchPlan {
@@ -35,8 +37,24 @@ export interface PlanOptions {
 /** These take seconds, so they come after all tries of the others. */
 const SLOW = ['dependency', 'network', 'server'];
 
-/** Every quick goal is tried at one point before any is tried at another. */
+/** `recoverWithin` adds a check, so it must not cost a point: those that it cannot time come last. */
 export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan {
+  const plan = planRounds(baseline, options);
+  if (options.arm.recoverWithin === undefined) return plan;
+  const { trials, omitted } = planRounds(baseline, { ...options, arm: untimed(options.arm) });
+  const timed = new Set(plan.trials.map(keyOf));
+  const others = trials
+    .filter((trial) => !timed.has(keyOf(trial)))
+    .map((trial) => ({ ...trial, isUntimed: true }));
+  return { trials: [...plan.trials, ...others], omitted };
+}
+
+export function untimed({ recoverWithin: _, ...others }: ArmOptions): ArmOptions {
+  return others;
+}
+
+/** Every quick goal is tried at one point before any is tried at another. */
+function planRounds(baseline: Baseline, options: PlanOptions): SearchPlan {
   const setting = { baseline, options: options.arm, prng: createPrng(options.seed) };
   const rounds: (PlannedTrial & { readonly round: number })[] = [];
   const omitted: OmittedFault[] = [];
@@ -114,8 +132,12 @@ function atSameInstance(
 
 /** Two goals can share a point, and a short handler has few moments. Exchanges at one place may differ in shape. */
 function withoutRepeats(trials: readonly PlannedTrial[]): PlannedTrial[] {
-  const alike = groupBy(trials, ({ point, goal }) => JSON.stringify([pointKey(point), goal.shape]));
+  const alike = groupBy(trials, keyOf);
   return Array.from(alike.values(), ([first]) => ({ point: first!.point, goal: first!.goal }));
+}
+
+function keyOf({ point, goal }: PlannedTrial): string {
+  return JSON.stringify([pointKey(point), goal.shape]);
 }
 
 function awaitsTimeOut(point: FaultPoint): boolean {

@@ -16,7 +16,7 @@ import { failureLines } from './failure-lines.js';
 import { ARM_OPTIONS, type ArmOptions, type FaultPoint, type ServiceFault } from './fault-point.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
 import { runInLanes } from './lanes.js';
-import { isSlow, planSearch, type PlannedTrial, type PlanOptions } from './plan.js';
+import { isSlow, planSearch, untimed, type PlannedTrial, type PlanOptions } from './plan.js';
 import { pinLine } from './point-text.js';
 import { Progress } from './progress.js';
 import type { SearchFailure, SearchReport } from './report.js';
@@ -85,6 +85,8 @@ export const SEARCH_OPTIONS = [
 ];
 
 const CONCURRENCY_MAX = 16;
+/** A further trial can call for more, but those cannot. */
+const FURTHER_LEVELS = 2;
 const REPEATS_WITHIN_MS = 20_000;
 const REPEATED_TRIAL_MAX_MS = 60_000;
 
@@ -254,17 +256,20 @@ export class Search {
     baseline: Baseline,
     isAlone: boolean,
   ): Promise<PointRun> {
-    let run = await this.#untilProved(servers, setup, planned, baseline, isAlone);
-    const { aim } = run;
-    const earlier: PointRun[] = [];
-    for (const fields of run.proof?.further ?? []) {
+    const runs: PointRun[] = [];
+    const waiting = [{ trial: planned, level: 0 }];
+    for (const { trial, level } of waiting) {
+      if (runs.length > 0) setup.progress.ended(runs.at(-1)!, 'one of several');
+      const run = await this.#untilProved(servers, setup, trial, baseline, isAlone);
+      runs.push(run);
       if (run.failure !== null) break;
-      earlier.push(run);
-      setup.progress.ended(run, 'one of several');
-      const next = { ...planned, point: { ...aim, ...fields } };
-      run = await this.#untilProved(servers, setup, next, baseline, isAlone);
+      for (const fields of level < FURTHER_LEVELS ? (run.proof?.further ?? []) : []) {
+        const point = { ...run.aim, ...fields };
+        const isUntimed = trial.isUntimed === true || fields.hold === 0;
+        waiting.push({ trial: { ...trial, point, isUntimed }, level: level + 1 });
+      }
     }
-    return { ...run, earlier };
+    return { ...runs.at(-1)!, earlier: runs.slice(0, -1) };
   }
 
   /** Tries other ways until a trial fails, or its fault has made its situation. */
@@ -276,8 +281,9 @@ export class Search {
     isAlone: boolean,
   ): Promise<PointRun> {
     const attempts = attemptsAt(planned, baseline, isAlone);
+    const arm = planned.isUntimed === true ? untimed(setup.arm) : setup.arm;
     for (let fault = attempts.next().value!; ;) {
-      const run = await runTrial(servers, setup, fault);
+      const run = await runTrial(servers, { ...setup, arm }, fault);
       const next = attempts.next(run);
       if (next.done === true) return { ...run, servers, aim: fault.point, earlier: [] };
       setup.progress.missed(run.trial);
@@ -287,7 +293,7 @@ export class Search {
 
   /** As the pinned test would run it. */
   async #repeat(
-    { trial: first, servers }: PlacedRun,
+    { trial: first, servers, arm }: PlacedRun,
     baseline: Baseline | null,
   ): Promise<SearchFailure> {
     const { point, reached, elapsedMs } = first;
@@ -296,11 +302,11 @@ export class Search {
     let repeats = 0;
     let failedAgain = 0;
     for (; reached && repeats < this.#repeats && Date.now() < untilMs; repeats++) {
-      const run = await runTrial(servers, this.#setup, fault);
+      const run = await runTrial(servers, { ...this.#setup, arm }, fault);
       this.#setup.progress.ended(run, 'repeat');
       if (run.trial.reached && run.failure !== null) failedAgain++;
     }
-    return { point, pin: point && pinLine(point, this.#setup.arm), repeats, failedAgain };
+    return { point, pin: point && pinLine(point, arm), repeats, failedAgain };
   }
 }
 

@@ -53,6 +53,8 @@ export interface TrialFailure {
 /** @internal */
 export interface TrialRun {
   readonly trial: Trial;
+  /** The options with which it ran. */
+  readonly arm: ArmOptions;
   readonly failure: TrialFailure | null;
   /** Null: there was no fault. */
   readonly proof: Proof | null;
@@ -114,7 +116,7 @@ export async function runTrial(
     exits: nats.services.reduce((sum, { exits }) => sum + exits, 0),
     elapsedMs: Date.now() - fromMs,
   } as const;
-  return { trial, failure, proof, baseline };
+  return { trial, arm: setup.arm, failure, proof, baseline };
 }
 
 async function runTest(nats: NatsFixture, { test, timeout, signal }: TrialSetup): Promise<void> {

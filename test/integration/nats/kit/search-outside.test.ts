@@ -115,6 +115,12 @@ onServers('the search outside NATS', () => {
         'keeps a job in memory from its time-out',
         'allHang: true',
       ],
+      [
+        'killBeforeDependencyRequest',
+        'stream',
+        'buffers other jobs after a time-out',
+        'allHang: true',
+      ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],
@@ -161,20 +167,40 @@ onServers('the search outside NATS', () => {
       },
     );
 
-    it('the repeat of a rejected request is not held back as the last message of the test', async () => {
-      const test: SearchedTest = async ({ nats }) => {
-        await using store = await openStore();
-        const api = await nats.http();
-        const MISTAKE = 'takes a running write for a done one';
-        const env = { DB: await nats.dependency(store.url), PORT: api.port, STATUS: 429, MISTAKE };
-        await nats.service(PROGRAM, { cwd: IN_FIXTURES.cwd, env });
-        for (const id of IDS.slice(0, 3))
-          while (!(await api.fetch(`/${id}`, { method: 'POST' })).ok) await sleep(50);
-        await nats.settled();
-        expect(store.keys).toEqual(expect.arrayContaining(IDS.slice(0, 3)));
-      };
-      const { lines } = await searches.search(test, { only: ['killBeforeDependencyRequest'] });
-      expect(lines[0]).toMatch(/^failed at .*receive 2, .*hanging for 5500ms/);
+    it.each([
+      [429, 'takes a running write for a done one', /hanging for 5500ms\)/],
+      [202, 'takes a running write for a done one', /past the answer/],
+      [409, 'notes an accepted job only at its time-out', /past the answer/],
+    ])(
+      'a repeat after the status %i meets the hang of a service that %s',
+      async (STATUS, MISTAKE, trial) => {
+        const ids = IDS.slice(0, 3);
+        const test: SearchedTest = async ({ nats }) => {
+          await using store = await openStore();
+          const api = await nats.http();
+          const DB = await nats.dependency(store.url);
+          const env = { DB, PORT: api.port, MARKS: join(nats.dir, 'marks'), STATUS, MISTAKE };
+          await nats.service(PROGRAM, { cwd: IN_FIXTURES.cwd, env, ready: 'ready' });
+          for (const id of ids)
+            while ((await api.fetch(`/${id}`, { method: 'POST' })).status !== 200) await sleep(400);
+          await nats.settled();
+          expect(store.keys).toEqual(expect.arrayContaining(ids));
+        };
+        const { lines } = await searches.search(test, { only: ['killBeforeDependencyRequest'] });
+        expect(lines[0]).toMatch(/^failed at .*receive 2, /);
+        expect(lines[0]).toMatch(trial);
+      },
+    );
+
+    it.each([
+      ['ignores an error of its last job', /^failed at .*receive 4[^]*pin it: (?!.*recoverWithin)/],
+      ['', /^passed[^]*not tested: .*recoverWithin in \d+ trials/],
+    ])('recoverWithin leaves out no point, with the mistake "%s"', async (mistake, says) => {
+      const { lines } = await searches.search(testOf('stream', mistake), {
+        only: ['loseDependencyRequest'],
+        recoverWithin: '60s',
+      });
+      expect(lines.join('\n')).toMatch(says);
     });
 
     it('the repeats of a rejected request meet the outage, and a new request does not', () =>

@@ -4,7 +4,7 @@ import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes, poll } from '../../../../io/waits.js';
 import { timestamp } from '../../clock.js';
 import { messageKey } from '../../proxy/in-hand.js';
-import type { TimedStep } from '../../proxy/traffic.js';
+import type { Step, TimedStep } from '../../proxy/traffic.js';
 import type { FaultPoint } from '../fault-point.js';
 import { isFinalAnswer } from '../frame-points.js';
 import type { Injection, Proof } from '../injection.js';
@@ -23,6 +23,8 @@ interface Hang extends Ending {
   readonly endedAfterMs: number | null;
   /** Whether a final answer has ended the hang. The kill then came at once, before later work could repair anything. */
   readonly wasCutShort: boolean;
+  /** How long it took to accept a further request of that kind, such as a repeat; null: it accepted none. */
+  readonly acceptedAfterMs: number | null;
 }
 
 export function hangMsOf({ hangsFor }: FaultPoint): number {
@@ -62,32 +64,53 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
   if (!wasCutShort) await passes(UNDER_WAY_MS, parts.signal);
   exchanges.hanging = null;
   const seen = { hungMs: timestamp() - beganMs, wasCutShort };
-  const endedAfterMs = endedMs === undefined ? null : endedMs - beganMs;
-  return { ...(await endProcess('SIGKILL', on)), ...seen, endedAfterMs };
+  const since = (atMs?: number): number | null => (atMs === undefined ? null : atMs - beganMs);
+  const acceptedMs = step === null ? undefined : furtherReplyIn(steps.slice(from), step)?.atMs;
+  const times = { endedAfterMs: since(endedMs), acceptedAfterMs: since(acceptedMs) };
+  return { ...(await endProcess('SIGKILL', on)), ...seen, ...times };
+}
+
+/** The first reply may have its error in the body, where lockstep cannot see it. */
+function furtherReplyIn(steps: readonly TimedStep[], request: Step): TimedStep | undefined {
+  return steps
+    .filter(({ service, subject }) => service === request.service && subject === request.subject)
+    .filter(({ kind }) => kind === 'reply' || kind === 'error')
+    .slice(1)
+    .find(({ kind, rejection }) => kind === 'reply' && rejection === undefined);
+}
+
+/** @internal */
+export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
+  const proof = withheld(hang, on);
+  if (proof.miss !== null || on.point.hangsFor === undefined) return proof;
+  const further = on.point.pastAnswer === true ? afterAcceptance(hang) : aroundAnswer(hang);
+  return { ...proof, text: `${proof.text}, after ${duration(hang.hungMs)}`, further };
 }
 
 /**
  * A service that went on in spite of the hang has left three moments untried: before it did, since it may have
  * repeated the request by then, soon after its answer, and long after it, when a time-out of the request has fired.
- * By then a retry may have got through, so one trial lets none.
- *
- * @internal
+ * By then a retry may have got through, so one trial lets none. The long ones hold no message back, because any of
+ * them may be a repeat, or meet a state that the time-out has left.
  */
-export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
-  const proof = withheld(hang, on);
-  if (proof.miss !== null || on.point.hangsFor === undefined) return proof;
-  const earlierMs = Math.floor(BEFORE_THE_RETRY * (hang.endedAfterMs ?? 0)) - UNDER_WAY_MS;
-  const further = [
-    ...((hang.endedAfterMs ?? 0) > UNDER_WAY_MS
-      ? [{ hangsFor: `${Math.max(1, earlierMs)}ms` }]
-      : []),
-    ...(hang.wasCutShort
-      ? [
-          { hangsFor: `${Math.max(1, Math.ceil(hang.hungMs))}ms`, pastAnswer: true },
-          { pastAnswer: true },
-          { pastAnswer: true, allHang: true },
-        ]
-      : []),
+function aroundAnswer({ endedAfterMs, hungMs, wasCutShort }: Hang): Partial<FaultPoint>[] {
+  if (endedAfterMs === null) return [];
+  const earlierMs = Math.floor(BEFORE_THE_RETRY * endedAfterMs) - UNDER_WAY_MS;
+  const long = { pastAnswer: true, hold: 0 };
+  return [
+    ...(endedAfterMs > UNDER_WAY_MS ? [hangingFor(earlierMs)] : []),
+    ...(wasCutShort ? [{ ...hangingFor(hungMs), pastAnswer: true }, long] : []),
+    { ...long, allHang: true },
   ];
-  return { ...proof, text: `${proof.text}, after ${duration(hang.hungMs)}`, further };
+}
+
+/** A reply is a promise from its first moment on, and a later time-out may make up for it. */
+function afterAcceptance({ acceptedAfterMs, hungMs }: Hang): Partial<FaultPoint>[] {
+  return acceptedAfterMs !== null && hungMs - acceptedAfterMs > 2 * UNDER_WAY_MS
+    ? [hangingFor(acceptedAfterMs)]
+    : [];
+}
+
+function hangingFor(ms: number): Partial<FaultPoint> {
+  return { hangsFor: `${Math.max(1, Math.ceil(ms))}ms` };
 }
