@@ -39,6 +39,8 @@ export interface Due extends Attempt {
   readonly staysDue?: boolean;
   /** Of such a message, in this stream; null: unknown. */
   readonly seq?: number | null;
+  /** Of such a message: until when it has waited, whatever progress others have made; undefined: not known. */
+  readonly doneMs?: number | undefined;
   /** Of a message of the load: when it was acknowledged, if it was. */
   readonly answeredMs?: number;
   /** Of a message of the load: whether it was refused as too large, or for a full stream. */
@@ -106,11 +108,22 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
   const endsWithLoad = !isKept || blockedMs !== Infinity;
   const advances = advancesIn(stream);
   const lasts = advances.map(({ last }) => last);
+  const heldMs = (seq: number): number | undefined => advances[countBelow(lasts, seq)]?.atMs;
+  const inOrder = due.toSorted((one, other) => one.sentMs - other.sentMs);
+  // A stream with sources has its own sequences, so only the count shows how far it has come.
+  const copiedMs = ({ seq }: Published, at: number): number | undefined => {
+    if (hasSources(stream.config) && !isKept) return undefined;
+    const atMs = heldMs(hasSources(stream.config) ? firstSeqOf(stream.config) + at : seq!);
+    return atMs && Math.min(atMs, blockedMs);
+  };
   const copying: Duty = {
     symptom: 'stuck',
     parts: ['pauses'],
     text: 'it copied nothing',
-    attempts: owed(due, [...advances.map(({ atMs }) => atMs), blockedMs], () => isKept),
+    attempts: owed(inOrder, [...advances.map(({ atMs }) => atMs), blockedMs], (message, at) => ({
+      staysDue: isKept,
+      doneMs: copiedMs(message, at),
+    })),
     isSteady: due.length > 0,
     endsWithLoad,
   };
@@ -120,12 +133,12 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
     const heldUpTo = (last = 0): number => countBelow(held, last + 1);
     const seen = advances.filter(({ last }, at) => heldUpTo(last) > heldUpTo(lasts[at - 1]));
     const progressMs = [...seen.map(({ atMs }) => atMs), blockedMs];
-    return [{ ...copying, attempts: owed(due, progressMs, () => false) }];
+    return [{ ...copying, attempts: owed(due, progressMs, () => ({ staysDue: false })) }];
   };
   const consumers = (leadMs: number | null): Duty[] => {
-    const heldMs = (seq = Infinity): number =>
-      leadMs === null ? 0 : (advances[countBelow(lasts, seq)]?.atMs ?? Infinity) - leadMs;
-    const all = consumersOf(stream, due, removedMs, [blockedMs], heldMs);
+    const dueMs = (seq = Infinity): number =>
+      leadMs === null ? 0 : (heldMs(seq) ?? Infinity) - leadMs;
+    const all = consumersOf(stream, due, removedMs, [blockedMs], dueMs);
     return all.map((duty) => ({ ...duty, endsWithLoad }));
   };
   const reachedAt = (atMs: number): number =>
@@ -261,12 +274,14 @@ function consumersOf(
         symptom: 'undelivered',
         text: `its consumer ${name} delivered nothing new`,
         isSteady: own.length > 0,
-        attempts: owed(
-          own,
-          [...firstDeliveriesMs, ...endsMs],
-          (message) => deliveredSeqs.has(message),
-          (message) => Math.max(message.sentMs, heldMs(deliveredSeqs.get(message))),
-        ).map((each) => (keepsSequences ? each : { ...each, seq: null })),
+        attempts: owed(own, [...firstDeliveriesMs.values(), ...endsMs], (message) => {
+          const deliveredMs = firstDeliveriesMs.get(message);
+          return {
+            atMs: Math.max(message.sentMs, heldMs(deliveredSeqs.get(message))),
+            staysDue: deliveredSeqs.has(message),
+            doneMs: deliveredMs && Math.min(deliveredMs, ...endsMs),
+          };
+        }).map((each) => (keepsSequences ? each : { ...each, seq: null })),
       },
       ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
         ...about,
@@ -289,15 +304,14 @@ function consumersOf(
 function owed(
   messages: readonly Published[],
   progressMs: readonly number[],
-  staysDue: (message: Published) => boolean,
-  dueMs = ({ sentMs }: Published): number => sentMs,
+  factsOf: (message: Published, at: number) => Partial<Due>,
 ): Due[] {
   return [
-    ...messages.map((each) => ({
-      atMs: dueMs(each),
+    ...messages.map((each, at) => ({
+      atMs: each.sentMs,
       hasFailed: true,
-      staysDue: staysDue(each),
       seq: each.seq,
+      ...factsOf(each, at),
     })),
     ...progressMs.map((atMs) => ({ atMs, hasFailed: false })),
   ];

@@ -47,11 +47,14 @@ export function lapsesOf(part: Part, { fromMs, untilMs }: Span, stream: TestedSt
   );
 }
 
-/** Whether a copy or a consumer has waited for long after this time, even if its work was done in the end. */
+/** Whether a copy or a consumer has let a message wait for long after this time, in a pause or behind a backlog. */
 export function hasPaused(part: Part, fromMs: number): boolean {
   if (isRequest(part)) return false;
   let dueMs = Infinity;
-  for (const { atMs, hasFailed } of part.attempts.toSorted((one, other) => one.atMs - other.atMs)) {
+  for (const { atMs, hasFailed, doneMs = 0 } of part.attempts.toSorted(
+    (one, other) => one.atMs - other.atMs,
+  )) {
+    if (doneMs - Math.max(atMs, fromMs) > LAPSES.apartMs) return true;
     if (atMs - Math.max(dueMs, fromMs) > LAPSES.apartMs) return true;
     dueMs = hasFailed ? Math.min(dueMs, atMs) : Infinity;
   }
@@ -119,7 +122,9 @@ export function requestStallOf(
 
 export function partsIn(duties: readonly Duty[], { fromMs, untilMs }: Span): Part[] {
   return duties.flatMap(byKind).map((part) => {
-    const attempts = part.attempts.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
+    const attempts = part.attempts
+      .filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
+      .map((each) => ((each.doneMs ?? 0) > untilMs ? { ...each, doneMs: untilMs } : each));
     return { ...part, attempts };
   });
 }

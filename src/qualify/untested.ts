@@ -98,7 +98,7 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
-  [CALM_WORK, ' (it failed or paused for a time, without making a stall)'],
+  [CALM_WORK, ' (it failed, paused or fell behind for a time, without making a stall)'],
   [
     SLOW_FAULT,
     ` (one took more than ${duration(UNSETTLED_MS.after, 0)} to happen, and excuses that time)`,
@@ -109,7 +109,7 @@ const REMARKS = new Map([
   ],
   [OLD_CONNECTIONS, ' (one broke while its server was running)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
-  [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
+  [MIXED_WORK, ' (it was not tried, or failed or fell behind without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
   [MIXED_LEADER, ' (in the stream or a consumer, none led old servers to the end of a wait)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
@@ -123,7 +123,7 @@ const REMARKS = new Map([
   [OUTAGES.leader, ' (only followers stayed away for long enough)'],
   [
     OUTAGES.failing,
-    ' (it failed or paused after the election, or was behind at the end, without making a stall)',
+    ' (it failed, paused or fell behind after the election, without making a stall)',
   ],
   [EARLY_LOSS, ' (where a removal or a marker can hide them)'],
 ]);

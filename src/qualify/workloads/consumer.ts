@@ -129,7 +129,7 @@ export class TestedConsumer implements Client, Changeable {
     return this.#deliveries.messages;
   }
 
-  get firstDeliveriesMs(): readonly number[] {
+  get firstDeliveriesMs(): ReadonlyMap<Published, number> {
     return this.#deliveries.firstsMs;
   }
 

@@ -77,7 +77,7 @@ export class Deliveries {
   /** The delivered message that was sent last. */
   newest = { sentMs: 0, deliverySeq: 0 };
   /** When each message came first. */
-  readonly firstsMs: number[] = [];
+  readonly firstsMs = new Map<Published, number>();
   /** In the order in which they were sent. One has failed until it is confirmed. */
   readonly acks: (Attempt & { readonly isOfFirst: boolean })[] = [];
   readonly #fates = new Map<Published, Fate>();
@@ -132,7 +132,7 @@ export class Deliveries {
         repeats: [],
       };
     });
-    if (isFirst) this.firstsMs.push(atMs);
+    if (isFirst) this.firstsMs.set(message, atMs);
     this.total++;
     fate.deliveries++;
     // A new leader may use a number again, but no election is that quick without a fault.

@@ -361,7 +361,7 @@ describe('the upgrade and the rollback', () => {
     ['the checks after the stall', ' of A in a: upgrade'],
     ['the info', ' of A in a: upgrade (it gave no steady state of a replica that was read)'],
     ['redeliveries', ' (acknowledged messages came again, which a fault can explain)'],
-    [MIXED_WORK, ' (it was not tried, or failed without making a stall)'],
+    [MIXED_WORK, ' (it was not tried, or failed or fell behind without making a stall)'],
   ])('name %s if only they left that out', (topic, rest) => {
     const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
     const rows = rowsOf([scenario], { binary: '1', upgradeTo: '2' });

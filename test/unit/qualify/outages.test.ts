@@ -53,8 +53,10 @@ function streamOf(
   const consumer = {
     name: 'books',
     selects: () => true,
-    firstDeliveriesMs: attemptsAt('deliveries').flatMap(({ atMs, hasFailed }) =>
-      hasFailed ? [] : atMs + 1,
+    firstDeliveriesMs: new Map(
+      attemptsAt('deliveries').flatMap(({ atMs, hasFailed }, id) =>
+        hasFailed ? [] : [[messages[id]!, atMs + 1] as const],
+      ),
     ),
     deliveredSeqs: new Map(messages.map((each) => [each, each.seq])),
     acknowledgements: attemptsAt('confirmations'),

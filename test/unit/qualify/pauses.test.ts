@@ -33,6 +33,8 @@ interface Given {
   readonly pause?: readonly [number, number];
   /** The seconds in which the consumer of a mirror delivers nothing, apart from that pause. */
   readonly consumerPause?: readonly [number, number];
+  /** The part takes this many seconds for the messages of one. */
+  readonly slowness?: number;
   readonly limits?: Json;
   readonly limitsFromMs?: number;
   readonly limitsUntilMs?: number;
@@ -105,7 +107,9 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
       .map(({ id, sentMs }) => ({
         last: id + 1,
         messages: reported,
-        atMs: sentMs + (given.isInstant === true && id < until ? 0 : 1),
+        atMs:
+          sentMs * (own === part ? (given.slowness ?? 1) : 1) +
+          (given.isInstant === true && id < until ? 0 : 1),
       }));
   const attempts = (own: Part) =>
     messages.map(({ id, sentMs }) => ({
@@ -126,9 +130,11 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
   const publisher = { acceptedSizes: [16, 2_000], refused };
   const origin = { ledger: { messages }, periods: periodsOf(), origin: null, publisher };
   const [idleFrom, idleUntil] = given.consumerPause ?? [0, 0];
-  const firstDeliveriesMs = arrivals(given.consumerPause ? 'mirror' : 'delivery')
-    .filter(({ last }) => last - 1 <= idleFrom || last > idleUntil)
-    .map(({ atMs }) => atMs);
+  const firstDeliveriesMs = new Map(
+    arrivals(given.consumerPause ? 'mirror' : 'delivery')
+      .filter(({ last }) => last - 1 <= idleFrom || last > idleUntil)
+      .map(({ last, atMs }) => [messages.find(({ id }) => id === last - 1), atMs]),
+  );
   const stream = {
     ...origin,
     periods: periodsOf(limits),
@@ -228,6 +234,22 @@ it.each([
 it.each<Part>(['delivery', 'mirror'])('a pause of the %s that has ended is named', (part) => {
   expect(noted(runOf(part, { pause: [10, 30] })[0], 0, 40_000)).toEqual([[], MIXED_WORK]);
   expect(noted(runOf(part, { pause: [0, 0] })[0], 0, 40_000)).toEqual([[]]);
+});
+
+it.each<[Part, Json]>([
+  ['delivery', {}],
+  ['mirror', {}],
+  ['mirror', { sources: [{ name: 'O' }] }],
+])('a %s with %j that never pauses is named once it is 10 s behind', (part, config) => {
+  const topicsAt = (slowness: number): unknown[] => {
+    const [stream] = runOf(part, { pause: [0, 0], slowness });
+    Object.assign(stream.config, config);
+    const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
+    return [untestedInCalms(stream, disturbances), noted(stream, 0, 40_000)];
+  };
+  expect(topicsAt(1.02)).toEqual([[], [[]]]);
+  expect(topicsAt(1.1)[0]).toEqual([CALM_WORK]);
+  expect(topicsAt(2)).toEqual([[CALM_WORK], [[], MIXED_WORK]]);
 });
 
 it('a server that takes none of its share between two upgrades has stalled', () => {
