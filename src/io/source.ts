@@ -13,6 +13,7 @@ import {
   LineCounter,
   parseDocument,
   visit,
+  type Alias,
   type Document,
   type Pair,
 } from 'yaml';
@@ -106,6 +107,12 @@ export function parseSource(
       const why = fault.code === 'MULTIPLE_DOCS' ? 'a second document' : depthText(fault.message);
       throw new LockstepError('usage', `${name}:${line}: not valid scenario YAML: ${plain(why)}`);
     }
+    const stray = strayAliasIn(document);
+    if (stray !== undefined) {
+      const word = plain(`*${stray.source}`);
+      const text = `${word} names no anchor; if it is a subject, write '${word}' in quotes`;
+      throw new LockstepError('usage', `${name}:${counter.linePos(stray.range![0]).line}: ${text}`);
+    }
     const where: Where = (path) => {
       const offset = offsetOf(document, path);
       return offset === null ? name : `${name}:${counter.linePos(offset).line}`;
@@ -117,6 +124,19 @@ export function parseSource(
     if (error instanceof LockstepError) throw error;
     throw new LockstepError('usage', `${name}: not valid scenario YAML: ${reasonOf(error)}`);
   }
+}
+
+/** YAML takes a subject such as `*.paid` for an alias. */
+function strayAliasIn(document: Document): Alias | undefined {
+  const anchors = new Set<string | undefined>();
+  const strays: Alias[] = [];
+  visit(document, {
+    Value: (_, { anchor }) => void anchors.add(anchor),
+    Alias: (_, alias) => {
+      if (!anchors.has(alias.source)) strays.push(alias);
+    },
+  });
+  return strays[0];
 }
 
 /** Counts brackets first, since the parser takes minutes for millions of them. */

@@ -7,11 +7,18 @@ import { plain } from '../base/one-line.js';
 const BREAKING = /[\p{Cc}\u2028\u2029]/u;
 /** How many letters identify a word by its beginning. */
 const BEGINNING = 3;
+const LISTED_MAX = 6;
 
 /** `; did you mean X?` if one of the known words may be meant, otherwise nothing. */
 export function nearest(word: string, words: readonly string[]): string {
   const known = meant(word, words);
   return known === undefined ? '' : `; did you mean ${known}?`;
+}
+
+/** As `nearest`, but if none is near, it names all of a few. */
+export function nearestOrAll(word: string, words: readonly string[]): string {
+  const isFew = words.length > 0 && words.length <= LISTED_MAX;
+  return nearest(word, words) || (isFew ? `; write one of ${words.join(', ')}` : '');
 }
 
 /**
@@ -35,7 +42,7 @@ export function meant(word: string, words: readonly string[]): string | undefine
  */
 export function checkKeys(where: string, options: object, known: readonly string[]): void {
   const slip = Object.keys(options).find((key) => !known.includes(key));
-  if (slip !== undefined) throw refusal(where, slip, `a known option${nearest(slip, known)}`);
+  if (slip !== undefined) throw refusal(where, slip, `a known option${nearestOrAll(slip, known)}`);
 }
 
 function isMixedUp(known: string, word: string): boolean {

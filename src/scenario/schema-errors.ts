@@ -3,7 +3,7 @@ import type * as z from 'zod';
 import { LockstepError } from '../base/errors.js';
 import { plain } from '../base/one-line.js';
 import { scenarioSchema } from './schema.js';
-import { nearest, refusal } from '../io/usage-errors.js';
+import { nearest, nearestOrAll, refusal } from '../io/usage-errors.js';
 
 type Issue = z.core.$ZodIssue;
 
@@ -30,14 +30,20 @@ export function issueError(
     return refusal(path, found, expectation(issue, found));
   }
   const [key = ''] = issue.keys;
-  const meant =
-    decimalComma(key, issue.path.reduce(memberOf, raw)) ??
-    nearest(key, knownKeys(schema, issue.path));
+  const known = knownKeys(schema, issue.path);
+  const meant = decimalComma(key, issue.path.reduce(memberOf, raw)) ?? hintAt(key, known);
   const isFault = issue.path.length === 2 && issue.path[0] === 'faults';
   const expected = `a known key${meant === '' && isFault ? FAULT_KEYS : meant}`;
   const { message } = refusal(path, key, expected);
   const where = path === '' ? plain(key) : `${path}.${plain(key)}`;
   return new LockstepError('usage', message, { where, expected });
+}
+
+/** A stream and a consumer have the server's keys one level down. */
+function hintAt(key: string, known: readonly string[]): string {
+  return known.includes('config') && known.includes('info')
+    ? nearest(key, known) || "; write the server's own keys under config"
+    : nearestOrAll(key, known);
 }
 
 /** Between braces a comma ends a value, so `at: 0,3s` has the value 0 and then the key `3s`. */

@@ -82,7 +82,10 @@ function withFlags({ raw, where }: ScenarioSource, flags: RunFlags): ScenarioSou
   if (timeLimit !== undefined) parsePositiveDuration('--time-limit', timeLimit);
   const { faults: own = [] } = objectOf(raw);
   if (!Array.isArray(own))
-    refuseGiven({ '--fault': fault }, ': the scenario has no list of faults');
+    refuseGiven(
+      { '--fault': fault },
+      ': it adds to a list of faults; leave it out, or write faults: [] in the scenario',
+    );
   const listed: unknown[] = Array.isArray(own) ? own : [];
   const isTyped = (path: string): boolean =>
     Number(/^faults\[(\d+)/.exec(path)?.[1]) >= listed.length && fault.length > 0;
@@ -103,9 +106,12 @@ function refuseOthers(flags: RunFlags): void {
     { ...onTestbed, '--cluster-name': flags.clusterName, ...shownConnection(flags) },
     ': a scenario with streams runs only on servers that lockstep starts',
   );
+  refuseGiven(
+    { '--replicas': flags.replicas },
+    ': in a scenario with streams, write servers and num_replicas instead',
+  );
   const ofOrigin = {
     '--origin': flags.origin,
-    '--replicas': flags.replicas,
     '--skip': flags.skip,
     '--election': flags.election,
     '--time-scale': flags.timeScale,

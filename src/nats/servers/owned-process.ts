@@ -6,6 +6,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { plain } from '../../base/one-line.js';
 import { settlesWithin } from '../../io/waits.js';
 import { workerFile } from '../../io/workers.js';
 import { ProcessTree, send } from './process-tree.js';
@@ -75,7 +76,7 @@ export class OwnedProcess {
         this.#watcher?.kill('SIGKILL');
         resolve();
       };
-      this.#process.once('error', (error) => void end(error.message));
+      this.#process.once('error', (error) => void end(startFailure(binary, error)));
       // If lockstep were killed, nothing would end an unwatched process. So it must not run.
       this.#watcher?.once('error', (error) => {
         this.#reason ??= `was ended, since it cannot be watched: ${error.message}`;
@@ -176,4 +177,10 @@ function watch(target: number, command: readonly string[] = []): ChildProcess {
   });
   watcher.unref();
   return watcher;
+}
+
+function startFailure(file: string, { code, message }: NodeJS.ErrnoException): string {
+  if (code !== 'ENOENT') return `did not start: ${message}`;
+  const advice = /\s/.test(file) ? ', so write each word of the command as an item of its own' : '';
+  return `did not start: the program "${plain(file)}" or its folder does not exist${advice}`;
 }

@@ -268,6 +268,11 @@ describe('scenario: text that cannot be read', () => {
         'Excessive alias count indicates a resource exhaustion attack',
     ],
     [
+      'a subject that begins with a star',
+      `${HEAD}filter: [*.paid]`,
+      "chaos.yaml:4: *.paid names no anchor; if it is a subject, write '*.paid' in quotes",
+    ],
+    [
       'a list in itself',
       `${HEAD}faults: &a [*a]`,
       'chaos.yaml:4: faults[0]: a list is not a mapping',

@@ -33,3 +33,15 @@ it('owned process: a process that cannot be watched is ended, with the reason', 
   expect(owned.ended).toBe('was ended, since it cannot be watched: spawn /nowhere/sh ENOENT');
   rmSync(dir, { recursive: true });
 });
+
+it.each([
+  ['no-such-program', /^did not start: the program "no-such-program" .* not exist$/],
+  ['node worker.js', /write each word of the command as an item of its own$/],
+])('owned process: %s does not start, with the reason', async (program, reason) => {
+  const { OwnedProcess } = await import('../../../../src/nats/servers/owned-process.js');
+  const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));
+  const owned = new OwnedProcess(program, [], join(dir, 'log'));
+  await owned.gone;
+  expect(owned.ended).toMatch(reason);
+  rmSync(dir, { recursive: true });
+});
