@@ -570,7 +570,7 @@ describe('the paths through a handler', () => {
     const long = pointsOf(baseline, 'refusePublish').filter((each) => each.response === 'noLeader');
     expect(long.map(({ nth }) => nth)).toEqual([2]);
     expect(untestedIn(baseline, 'refusePublish')).toContain(
-      'a refusal of more than 1 s on in.>, or a loss of the last publish there',
+      'long refusals and a lost last publish on in.>',
     );
     expect(untestedIn(publishing(inTurn([{}, {}])), 'refusePublish')).not.toContain('a refusal');
   });
@@ -1366,6 +1366,27 @@ describe('the result', () => {
       coverage.add({ trial, proof: proved(''), failure: null } as never, null);
     }
     expect(resultLines(coverage, 'a server', 0).join()).toMatch(/1, hold 4\).*1, hold 10\)/);
+  });
+
+  it.each([
+    [[1, 9_999], undefined],
+    [
+      [12_000, 1, 44_000],
+      'it took 10 s or more to work again at 2 points, up to 44 s after partition (receive 3)',
+    ],
+  ])('sums up the recoveries of %j ms', (times, line) => {
+    const coverage = new Coverage(baselineOf(slow), null, {
+      ...optionsOf('partition'),
+      ignore: [],
+    });
+    for (const [at, recoveryMs] of times.entries()) {
+      const point = { fault: 'partition', nth: at + 1 };
+      const trial = { point, outcome: 'passed', reached: true, recoveryMs };
+      coverage.add({ trial, proof: proved(''), failure: null } as never, null);
+    }
+    expect(resultLines(coverage, 'a server', 0).find((each) => each.startsWith('it took'))).toBe(
+      line,
+    );
   });
 
   it('does not name a situation that another trial has made', () => {

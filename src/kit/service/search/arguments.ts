@@ -25,6 +25,7 @@ const FLAGS = [
   'orderly',
   'pastAnswer',
   'allHang',
+  'resetFirst',
   'idleClose',
 ] as const;
 
@@ -70,7 +71,7 @@ export function checkPoint(point: FaultPoint): void {
     if (fault !== 'killBeforeDependencyRequest')
       throw ruleError('arm', "hangsFor needs fault: 'killBeforeDependencyRequest'");
   }
-  for (const key of ['pastAnswer', 'allHang'] as const) {
+  for (const key of ['pastAnswer', 'allHang', 'resetFirst'] as const) {
     if (point[key] === true && point.hangsFor === undefined)
       throw ruleError('arm', `${key} needs hangsFor, such as '5s'`);
   }

@@ -3,6 +3,7 @@ import { LockstepError, toErrorData } from '../../../base/errors.js';
 import type { Json } from '../../../base/json.js';
 import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
+import { nearestOrAll } from '../../../io/usage-errors.js';
 import { passes, poll } from '../../../io/waits.js';
 import type { Unfinished } from '../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
@@ -220,6 +221,15 @@ export class ArmedFault {
     if (this.isReached) return this.#proof?.() ?? missed('noEffect', 'the fault did not end');
     const hint = this.#target.parts.traffic.isOpaque ? ', and TLS hides the frames' : '';
     const { triggers, exchanges } = this.#trigger.progress;
+    const { service } = this.#point;
+    const { services } = this.#target;
+    if (service !== undefined && !services.some((each) => this.#trigger.isWatched(each))) {
+      const names = services.map(({ name }) => name);
+      return missed(
+        'unreached',
+        `the test started no service ${service}${nearestOrAll(service, names)}`,
+      );
+    }
     const text =
       exchanges === null
         ? `its trigger was seen ${counted(triggers, 'time')}${hint}`

@@ -108,16 +108,23 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
 /**
  * A handler may do other work between a request that it does not await and its answer. Or it waits only for a time.
  * A hang can let the service repeat its request, or undo what it did meanwhile, so kills also come sooner.
+ * After an error it may confirm its message at once, and keep the write in memory.
  */
 export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
   const shortMs = Math.max(HANG_MS_MIN, Math.ceil(2 * baseline.slowestHandlerMs));
   const longMs = Math.max(shortMs, outageMsOf(options) + TIMES_OUT_WITHIN_MS);
   return unlessUnused(baseline, (use) => {
     const inHandlers = [...use.handlers, ...use.edges].flat();
+    const reset = someExchanges(use, 'request');
     return eachExchange(use, 'request').flatMap((goal) => {
       const hanging = (ms: number): Goal[] => goalsWith({ hangsFor: `${ms}ms` }, [goal]);
       const isAnswered = inHandlers.includes(goal) && goal.isUnconfirmed !== true;
-      return [goal, ...[...new Set(isAnswered ? [longMs] : [shortMs, longMs])].flatMap(hanging)];
+      const failing = isAnswered && reset.includes(goal) ? hanging(shortMs) : [];
+      return [
+        goal,
+        ...[...new Set(isAnswered ? [longMs] : [shortMs, longMs])].flatMap(hanging),
+        ...goalsWith({ resetFirst: true }, failing).map(({ lastNth: _, ...once }) => once),
+      ];
     });
   });
 });

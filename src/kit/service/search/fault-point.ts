@@ -135,6 +135,8 @@ export interface FaultPoint {
   readonly pastAnswer?: boolean;
   /** With `hangsFor`: the later requests of that instance to that dependency hang too. Default false. */
   readonly allHang?: boolean;
+  /** With `hangsFor`: that request gets a reset of its connection, and the later ones hang. Default false. */
+  readonly resetFirst?: boolean;
   /** Of `dependencyOutage` at an exchange: the dependency does the work, and goes away before or after its response. Default: it never gets the request. */
   readonly begins?: 'beforeResponse' | 'afterResponse';
 }

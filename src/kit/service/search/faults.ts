@@ -265,10 +265,12 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'If an answer ended the hang, three more trials go `past the answer`: by 100 ms, for the whole time, and for that time `with all later requests` hanging too. That last one also follows a nak or an error. ' +
       'The two long ones hold no message back, and if the service accepts a further request of that kind in one, another trial ends 100 ms after that reply. ' +
       'If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
-      'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer.',
+      'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer. ' +
+      'At up to four exchanges of each kind of message, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 1 s.',
     shows:
       'The request was withheld, and the connections of the service closed. A pass says how long it hung.',
-    finds: 'It acknowledges or replies without waiting for its write, or after a time-out.',
+    finds:
+      'It acknowledges or replies without waiting for its write, or after a time-out or an error.',
   }),
   killBeforeDependencyResponse: row({
     frame: null,

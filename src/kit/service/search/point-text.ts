@@ -40,6 +40,7 @@ export function pointText(point: FaultPoint): string {
     point.staysOpen === true && 'open connection',
     point.begins === 'beforeResponse' && 'before the response',
     point.begins === 'afterResponse' && 'after the response',
+    point.resetFirst === true && 'after a reset',
     point.hangsFor !== undefined && `hanging for ${point.hangsFor}`,
     point.pastAnswer === true && 'past the answer',
     point.allHang === true && 'with all later requests',

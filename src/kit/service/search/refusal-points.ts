@@ -110,6 +110,6 @@ export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baselin
   return short.length === 0
     ? []
     : [
-        `a refusal of more than 1 s on ${sites}, or a loss of the last publish there, for a NATS request or outside a handler`,
+        `long refusals and a lost last publish on ${sites} (a NATS request, a timer or a relay publishes there)`,
       ];
 }

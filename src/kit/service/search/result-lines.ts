@@ -7,6 +7,8 @@ import { labelAmong, pointKey, pointText } from './point-text.js';
 import type { OmittedFault, Trial } from './report.js';
 import { groupBy } from './sites.js';
 
+const SLOW_RECOVERY_MS = 10_000;
+
 const ADVICE: Readonly<Partial<Record<Miss, string>>> = {
   noLaterWork:
     "send it more work after nats.settled() and settle again, or pass { laterWork: 'optional' }",
@@ -30,6 +32,7 @@ export function resultLines(coverage: Coverage, server: string, elapsedMs: numbe
       ? []
       : [head, ...table(passed.map((trial) => rowOf(trial, labelAmong(trial.point!, points))))]),
     ...(repeats > 0 ? [`${counted(repeats, 'other trial')} met one of these points again`] : []),
+    ...slowRecoveryLines(passed),
     ...omissionLines(coverage.omitted),
     `on ${server}`,
     `not tested: ${coverage.notTested.join('; ')}`,
@@ -49,6 +52,17 @@ function rowOf(
     ...(exits === 0 ? [] : [`exited ${counted(exits, 'time')}`]),
   ];
   return ['', printable(label), `${facts[0]!}; ${facts.slice(1).join(', ')}`];
+}
+
+/** It is no failure, but easy to miss at the end of a row. */
+function slowRecoveryLines(passed: readonly Trial[]): string[] {
+  const slow = passed
+    .filter(({ recoveryMs }) => recoveryMs !== null && recoveryMs >= SLOW_RECOVERY_MS)
+    .sort((one, other) => other.recoveryMs! - one.recoveryMs!);
+  if (slow.length === 0) return [];
+  const slowest = `${duration(slow[0]!.recoveryMs!)} after ${pointText(slow[0]!.point!)}`;
+  const long = `${duration(SLOW_RECOVERY_MS, 0)} or more to work again`;
+  return [`it took ${long} at ${counted(slow.length, 'point')}, up to ${slowest}`];
 }
 
 function undecidedLines({ gaps, unmet, unused }: Coverage): string[] {

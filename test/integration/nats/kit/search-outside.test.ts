@@ -121,6 +121,12 @@ onServers('the search outside NATS', () => {
         'buffers other jobs after a time-out',
         'allHang: true',
       ],
+      [
+        'killBeforeDependencyRequest',
+        'stream',
+        'confirms after an error, and retries from memory',
+        'resetFirst: true',
+      ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],
@@ -274,6 +280,23 @@ onServers('the search outside NATS', () => {
         await testOf('stream')(context);
         expect(context.nats.armed!.isHelped).toBe(false);
       }, searches.onOneServer()));
+
+    it.each(['1ms', '1s'])('a service that exits at a reset survives a kill %s later', (hangsFor) =>
+      withNats(async (context) => {
+        const point = { fault: 'killBeforeDependencyRequest', nth: 2, resetFirst: true } as const;
+        context.nats.arm({ ...point, hangsFor });
+        await testOf('stream', 'exits at an error')(context);
+        expect(context.nats.armed!.proof.miss).toBeNull();
+      }, searches.onOneServer()),
+    );
+
+    it('a point of a misspelt service says so', async () => {
+      const run = withNats(async (context) => {
+        context.nats.arm({ fault: 'killBeforeAck', service: 'storde' });
+        await testOf('stream')(context);
+      }, searches.onOneServer());
+      await expect(run).rejects.toThrow('the test started no service storde; did you mean stored?');
+    });
 
     it('an idle close waits for the messages that the service has put off', async () => {
       const test: SearchedTest = async ({ nats }) => {

@@ -8,7 +8,7 @@ import type { Step, TimedStep } from '../../proxy/traffic.js';
 import type { FaultPoint } from '../fault-point.js';
 import { isFinalAnswer } from '../frame-points.js';
 import type { Injection, Proof } from '../injection.js';
-import { withheld } from './dependency.js';
+import { breakExchange, withheld } from './dependency.js';
 import { endProcess, type Ending } from './process.js';
 
 /** By then a quick handler that does not await its request has confirmed its message, and that has reached the server. */
@@ -39,9 +39,10 @@ export function hangMsOf({ hangsFor }: FaultPoint): number {
  */
 export async function killUnderWay(on: Injection): Promise<Hang> {
   const { exchange, service, step, point, parts } = on;
-  exchange!.ending = 'hang';
   const { steps, exchanges } = parts.traffic;
-  if (point.allHang === true) exchanges.hanging = exchange;
+  if (point.resetFirst === true) void breakExchange(on);
+  else exchange!.ending = 'hang';
+  if (point.allHang === true || point.resetFirst === true) exchanges.hanging = exchange;
   const beganMs = timestamp();
   const message = step && service.proxies.observer.process.inHand.find(step);
   const from = steps.length;
@@ -83,8 +84,10 @@ function furtherReplyIn(steps: readonly TimedStep[], request: Step): TimedStep |
 export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
   const proof = withheld(hang, on);
   if (proof.miss !== null || on.point.hangsFor === undefined) return proof;
+  const text = `${proof.text}, after ${duration(hang.hungMs)}`;
+  if (on.point.resetFirst === true) return { ...proof, text };
   const further = on.point.pastAnswer === true ? afterAcceptance(hang) : aroundAnswer(hang);
-  return { ...proof, text: `${proof.text}, after ${duration(hang.hungMs)}`, further };
+  return { ...proof, text, further };
 }
 
 /**

@@ -48,6 +48,7 @@ it.each([
   { hangsFor: 'long' },
   { hangsFor: undefined, pastAnswer: true },
   { hangsFor: undefined, allHang: true },
+  { hangsFor: undefined, resetFirst: true },
 ])('hangsFor is refused with %o', (change) => {
   const point = { fault: 'killBeforeDependencyRequest', hangsFor: '1s' } as const;
   expect(() => checkPoint(point)).not.toThrow();

@@ -695,7 +695,8 @@ it.each([
   const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
   const hangsOf = (own: Point[]) => new Set(own.map(({ hangsFor = '0' }) => hangsFor));
   const firsts = points.filter(({ at, exchange }) => at !== 'ready' && exchange === 1);
-  expect(hangsOf(firsts)).toEqual(new Set(hangs));
+  expect(hangsOf(firsts.filter(({ resetFirst }) => resetFirst !== true))).toEqual(new Set(hangs));
+  expect(firsts.some(({ resetFirst }) => resetFirst === true)).toBe(lacking !== 'ack');
   expect(hangsOf(points.filter(({ at }) => at === 'ready'))).toEqual(
     new Set(['0', '1000ms', '5500ms']),
   );
@@ -710,8 +711,10 @@ it('an exchange that ends after the ack also meets a short hang', () => {
   ).map((each) => ({ ...each, respondedMs: each.atMs + (each.nth === 1 ? 1 : 1_000) }));
   const setting = { baseline: baselineOf(exchanges), options: {}, prng: createPrng(1) };
   const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
-  const seen = points.flatMap(({ at, exchange, hangsFor }) =>
-    at === 'ready' ? [] : `${exchange} ${hangsFor ?? 0}`,
+  const seen = points.flatMap(({ at, exchange, hangsFor, resetFirst }) =>
+    at === 'ready' ? [] : `${exchange} ${resetFirst === true ? 'reset' : (hangsFor ?? 0)}`,
   );
-  expect(new Set(seen)).toEqual(new Set(['1 0', '1 5500ms', '2 0', '2 1000ms', '2 5500ms']));
+  expect(new Set(seen)).toEqual(
+    new Set(['1 0', '1 5500ms', '1 reset', '2 0', '2 1000ms', '2 5500ms']),
+  );
 });
