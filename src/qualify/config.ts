@@ -20,6 +20,8 @@ export type StreamConfig = Json & { readonly name: string };
 export const FULL = 'discard: new';
 /** What a server responds at these limits. */
 export const FULL_REFUSAL = /maximum (messages|bytes)( per subject)? exceeded/;
+/** The errors for an oversized message, and for a batch that contains such a message. */
+export const SIZE_REFUSAL = /message size exceeds|message too? large|batch is incomplete/;
 
 /** Keys that tie a mirror or a source to the cluster and the history that its description came from. */
 const ELSEWHERE = ['external', 'domain', 'consumer', 'opt_start_seq', 'opt_start_time'];

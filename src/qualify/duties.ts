@@ -1,7 +1,7 @@
 /** The duties of a stream in a run, such as its load and its deliveries, with each attempt and its outcome. */
-import { getOrInsert, maxOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
-import { firstSeqOf, FULL_REFUSAL, hasSources, isQueue, limitOf } from './config.js';
+import { firstSeqOf, FULL_REFUSAL, hasSources, isQueue, limitOf, SIZE_REFUSAL } from './config.js';
 import type { Outage, Span } from './disturbances.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { SHORT_LIVED } from './publisher.js';
@@ -18,8 +18,6 @@ export const DELIVERED_WITHIN_MS = 5_000;
 const SEEN_AGE_NS = 2e9;
 const WHOLE = 'of its load';
 const THROUGH = 'through ';
-/** The errors for an oversized message, and for a batch that contains such a message. */
-const SIZE_REFUSAL = /message size exceeds|message too? large|batch is incomplete/;
 
 /** Work that must go on, with the symptom and the text for its stall. */
 export interface Duty extends Omit<Obstacle, 'amount'> {
@@ -279,7 +277,7 @@ function consumersOf(
           return {
             atMs: Math.max(message.sentMs, heldMs(deliveredSeqs.get(message))),
             staysDue: deliveredSeqs.has(message),
-            doneMs: deliveredMs && Math.min(deliveredMs, ...endsMs),
+            doneMs: deliveredMs && minOf([deliveredMs, ...endsMs]),
           };
         }).map((each) => (keepsSequences ? each : { ...each, seq: null })),
       },

@@ -19,7 +19,7 @@ export interface Route {
 
 type Situation = Pick<
   Disturbances,
-  'partitions' | 'absent' | 'isMixed' | 'isHeld' | 'exitsBetween'
+  'partitions' | 'absent' | 'isMixed' | 'isHeld' | 'isUpset' | 'exitsBetween'
 >;
 
 export class Entrances implements AsyncDisposable {
@@ -31,6 +31,8 @@ export class Entrances implements AsyncDisposable {
   readonly #dials = new Map<string, () => Promise<JetStreamAdmin>>();
   /** When the connections from before the faults broke. They connect again by themselves. */
   readonly #breaks: { readonly server: string; readonly atMs: number }[] = [];
+  /** The same for the connections that move from server to server. */
+  readonly #movesMs: number[] = [];
   #dialing: Promise<string | null> | undefined;
 
   constructor(disturbances: Situation) {
@@ -52,6 +54,11 @@ export class Entrances implements AsyncDisposable {
     }
   }
 
+  /** A server can also drop only the connections that do some kind of work, such as pulling. */
+  follow(connection: Entrance): void {
+    void onEachBreak(connection, () => this.#movesMs.push(Date.now()));
+  }
+
   /** Whether a connection broke outside freezes and partitions. The end of a server explains its last break before the restart. */
   get hadUnexplainedBreak(): boolean {
     const explained = this.#disturbances
@@ -59,9 +66,11 @@ export class Entrances implements AsyncDisposable {
       .map((exit) =>
         this.#breaks.findLast(({ server, atMs }) => server === exit.server && atMs <= exit.untilMs),
       );
-    return this.#breaks.some(
-      (each) => !explained.includes(each) && !this.#disturbances.isHeld(each.atMs, each.atMs),
-    );
+    const timesMs = [
+      ...this.#breaks.flatMap((each) => (explained.includes(each) ? [] : each.atMs)),
+      ...this.#movesMs.filter((atMs) => !this.#disturbances.isUpset(atMs, atMs)),
+    ];
+    return timesMs.some((atMs) => !this.#disturbances.isHeld(atMs, atMs));
   }
 
   /** Why a server takes no new connection; null: each has taken one since the first call. All streams share the attempts. */

@@ -57,6 +57,11 @@ export interface FaultOutcome {
   changedNothing?: boolean;
 }
 
+/** Replica r1 of a scenario is server n1. */
+export function withServerNames(links: string): string {
+  return links.replaceAll(/\br(?=\d)/g, 'n');
+}
+
 export interface ScheduleOptions {
   readonly plan: Pick<
     StreamsPlan,
@@ -376,7 +381,8 @@ export class FaultSchedule {
     const { outcome } = progress;
     const server = slot === null ? null : bed.serverOf(slot);
     const lane = server ?? outcome.on ?? (links === undefined ? 'cluster' : null);
-    onEvent({ ...event, fault: outcome.kind, slot: lane }, this.#now() - atMs);
+    const named = links && { links: { ...links, text: withServerNames(links.text) } };
+    onEvent({ ...event, ...named, fault: outcome.kind, slot: lane }, this.#now() - atMs);
     if (state === 'healed') {
       progress.overMs ??= atMs;
       this.#end(progress, atMs);

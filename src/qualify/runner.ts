@@ -156,6 +156,8 @@ export class Runner {
       consumers.length + tailed.length === 0
         ? null
         : await JetStreamAdmin.open(bed.settings, signal);
+    for (const client of [clients.admin, reader])
+      if (client !== null) entrances.follow(client.connection);
     for (const consumer of consumers) void consumer.serve(reader!, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     await monitor.refresh();

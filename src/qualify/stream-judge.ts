@@ -10,7 +10,12 @@ import { FULL_REFUSAL, hasSources, isQueue, limitOf } from './config.js';
 import { misappliedLimits } from './discard-new.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
-import { copiedRefusals, falseDuplicates, storedRefusals } from './misreports.js';
+import {
+  copiedRefusals,
+  falseDuplicates,
+  impossibleRefusals,
+  storedRefusals,
+} from './misreports.js';
 import { outagesOf } from './outages.js';
 import { pausesOf } from './pauses.js';
 import { stallLimitOf } from './stall-limits.js';
@@ -336,6 +341,11 @@ export class StreamJudge {
     pushAll(this.#obstacles, [
       ...this.#recovery.refusedByLimits,
       ...this.#misappliedLimits(),
+      ...impossibleRefusals(
+        publisher.refused,
+        this.stream.revisions.configs,
+        publisher.acceptedSizes,
+      ),
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#wrongUnderLoad(),

@@ -101,7 +101,7 @@ const REMARKS = new Map([
   [CALM_WORK, ' (it failed, paused or fell behind for a time, without making a stall)'],
   [
     SLOW_FAULT,
-    ` (one took more than ${duration(UNSETTLED_MS.after, 0)} to happen, and excuses that time)`,
+    ` (a fault took more than ${duration(UNSETTLED_MS.after, 0)} to happen, so limits and deliveries were not judged meanwhile)`,
   ],
   [
     MARKER_EXPIRY,
@@ -119,7 +119,8 @@ const REMARKS = new Map([
   [DRAINING, ' (an even seed keeps none)'],
   [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
-  [OUTAGES.none, ' (a kill without restartAfter waits for the work that comes)'],
+  [OUTAGES.none, ' (add a kill without restartAfter)'],
+  [SEVERAL_BLOCKS, ' (set fillBlocks)'],
   [OUTAGES.leader, ' (only followers stayed away for long enough)'],
   [
     OUTAGES.failing,

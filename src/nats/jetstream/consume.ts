@@ -16,6 +16,8 @@ export interface Received extends Pick<Msg, 'subject' | 'data'> {
 export interface Delivery extends Received {
   /** The number of this delivery within the consumer. */
   readonly deliverySeq: number;
+  /** Whether the server has counted an earlier delivery of this message. */
+  readonly isRedelivery?: boolean;
   /** When the pull that it answers was sent, in milliseconds since 1970; null: it was pushed. */
   readonly pulledMs: number | null;
   /** True: the servers have confirmed the acknowledgement. */
@@ -73,7 +75,8 @@ export async function consumeUntil(
         );
       const nak = (): void => void attempt(() => message.respond('-NAK'));
       const { seq, timestamp, deliverySeq } = fields;
-      onDelivery({ subject, data, headers, seq, timestamp, deliverySeq, pulledMs, ack, nak });
+      const numbers = { seq, timestamp, deliverySeq, isRedelivery: fields.attempt > 1 };
+      onDelivery({ subject, data, headers, ...numbers, pulledMs, ack, nak });
       onEach?.(false);
     };
     const queue = textOf(config['deliver_group']);

@@ -30,6 +30,8 @@ export function isDeliveryReply(reply: Uint8Array): boolean {
 
 /** Reads each reply into the same fields. Only the time is allocated. */
 export class ReplySubject {
+  /** How often the message has been delivered, with this time: 1 … 2^53-1. */
+  attempt = 0;
   /** Sequence of the message in its stream: 1 … 2^53-1. */
   seq = 0;
   /** Number of the delivery within its consumer: 1 … 2^53-1. */
@@ -51,7 +53,8 @@ export class ReplySubject {
     const tokens = this.#split();
     if (tokens !== TOKENS_SHORT && tokens < TOKENS_LONG) return `it has ${tokens} tokens`;
     const consumer = tokens === TOKENS_SHORT ? 3 : 5;
-    if (!(this.#number(consumer + 1) >= 1)) return 'its delivery count is not a number from 1';
+    this.attempt = this.#number(consumer + 1);
+    if (!(this.attempt >= 1)) return 'its delivery count is not a number from 1';
     this.seq = this.#number(consumer + 2);
     if (!(this.seq >= 1)) return 'its stream sequence is not a number from 1 to 2^53-1';
     this.deliverySeq = this.#number(consumer + 3);

@@ -8,7 +8,7 @@ import { junitKindOf } from '../../report/run-junit.js';
 import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
 import { untestedLines } from '../../report/untested.js';
 import type { Verdict } from '../../run/types.js';
-import type { FaultOutcome } from '../faults.js';
+import { withServerNames, type FaultOutcome } from '../faults.js';
 import { findingsOf, subjectOf } from '../findings.js';
 import type { StreamResult } from '../stream-result.js';
 import { knownBugOf, likenessText } from '../known.js';
@@ -47,10 +47,6 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
   const inOrder = faults.toSorted(
     (one, other) => (one.atMs ?? Number.MAX_VALUE) - (other.atMs ?? Number.MAX_VALUE),
   );
-  const known = findingsOf(summary).flatMap((finding) => {
-    const title = knownBugOf(finding, summary.version);
-    return title === null ? [] : `${subjectOf(finding)}: ${likenessText(title)}`;
-  });
   const lines = [
     ...section('scenario', [`${summary.name}, seed ${seed}, ${duration(elapsedMs)}`]),
     ...section('servers', [`${summary.servers} of ${serverText(summary)}`]),
@@ -62,7 +58,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
       'added',
       few(summary.addedOrigins.map((name) => `${name}, an origin that the scenario does not list`)),
     ),
-    ...section('known', few([...new Set(known)])),
+    ...section('known', few(knownLines(summary))),
     ...section('messages', streams.length === 0 ? [] : messageLines(streams)),
     ...section('consumers', few(streams.flatMap(consumerLines))),
     ...section('workloads', few(streams.flatMap(workloadLines))),
@@ -82,12 +78,23 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
 
 export function streamsRunJunit(summary: StreamsSummary, replay: string): string {
   const { name, reasons, streams, elapsedMs } = summary;
-  const problemOf = (verdict: Verdict, texts: readonly string[]): JunitProblem | null =>
+  const problemOf = (
+    verdict: Verdict,
+    texts: readonly string[],
+    known: readonly string[] = [],
+  ): JunitProblem | null =>
     verdict === 'held'
       ? null
-      : { kind: junitKindOf(verdict), type: verdict, message: texts.join('; '), lines: [replay] };
+      : {
+          kind: junitKindOf(verdict),
+          type: verdict,
+          message: texts.join('; '),
+          lines: [...known, replay],
+        };
   const cases = [
-    ...streams.map((each) => junitCase(each.name, problemOf(each.verdict, each.reasons))),
+    ...streams.map((each) =>
+      junitCase(each.name, problemOf(each.verdict, each.reasons, knownLines(summary, each.name))),
+    ),
     ...reasons.map(({ verdict, text }) => junitCase('the run', problemOf(verdict, [text]))),
   ];
   const suite = `lockstep run: ${name}, ${serverText(summary)}`;
@@ -97,6 +104,16 @@ export function streamsRunJunit(summary: StreamsSummary, replay: string): string
     seconds: elapsedMs / 1_000,
     output: untestedLines(summary.notTested),
   });
+}
+
+/** @param stream  default: all */
+function knownLines(summary: StreamsSummary, stream?: string): string[] {
+  const lines = findingsOf(summary).flatMap((finding) => {
+    const title = knownBugOf(finding, summary.version);
+    const isMeant = title !== null && (stream === undefined || finding.stream === stream);
+    return isMeant ? `${subjectOf(finding)}: ${likenessText(title)}` : [];
+  });
+  return [...new Set(lines)];
 }
 
 function orOk(health: readonly string[], streams: readonly StreamResult[]): readonly string[] {
@@ -122,9 +139,7 @@ function workloadLines({ name: stream, workloads }: StreamResult): string[] {
 function faultText(fault: FaultOutcome): string {
   const { kind, status, server, links, on, atMs, forMs, roles, changedNothing } = fault;
   const subject = kind === 'consumerStepDown' ? (fault.consumer ?? 'of all consumers') : on;
-  // Replica r1 of a scenario is server n1.
-  const what =
-    `${kind} ${server ?? links?.replaceAll(/\br(?=\d)/g, 'n') ?? subject ?? ''}`.trimEnd();
+  const what = `${kind} ${server ?? (links && withServerNames(links)) ?? subject ?? ''}`.trimEnd();
   const length = forMs === undefined ? '' : ` for ${duration(forMs)}`;
   const led = Object.keys(roles).filter((stream) => roles[stream] === 'leader');
   const role = led.length === 0 ? '' : `, while it led ${namesText(led)}`;

@@ -65,6 +65,11 @@ export class Passes {
     );
   }
 
+  /** Whether the numbers show that a delivery can have been lost since then. */
+  hasGapSince(fromMs: number): boolean {
+    return (this.#gaps.at(-1)?.untilMs ?? -Infinity) >= fromMs;
+  }
+
   #gapBefore(deliverySeq: number, untilMs: number): Gap {
     const count = Math.max(0, deliverySeq - this.#last.deliverySeq - 1);
     return { first: this.#last.deliverySeq + 1, count, fromMs: this.#last.atMs, untilMs };

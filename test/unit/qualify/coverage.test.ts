@@ -146,7 +146,8 @@ describe('not tested', () => {
       'two leaders at once of A (no leader that was cut off came back after another was elected)',
       'freeze of B',
       'step-downs of B (one replica)',
-      'several storage blocks and consumers of B',
+      'several storage blocks of B (set fillBlocks)',
+      'consumers of B',
       "what no run tests (lockstep's docs/stream-checks.md#what-is-not-tested)",
     ]);
   });

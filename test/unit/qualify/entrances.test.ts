@@ -64,3 +64,18 @@ it('an exit in an earlier freeze explains no break after the restart', async () 
   disturbances.release('freeze', 3);
   expect((await opened(disturbances, ['n1'])).hadUnexplainedBreak).toBe(true);
 });
+
+it.each([
+  [-60_000, true],
+  [0, false],
+])(
+  "a break of the worker's connection, with a fault at %i ms, is unexplained: %s",
+  async (ms, is) => {
+    const disturbances = new Disturbances();
+    disturbances.upset('kill', Date.now() + ms, false);
+    const entrances = await opened(disturbances);
+    entrances.follow({ status: () => [{ type: Events.Disconnect }] } as never);
+    await setImmediate();
+    expect(entrances.hadUnexplainedBreak).toBe(is);
+  },
+);

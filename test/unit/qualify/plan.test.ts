@@ -62,6 +62,8 @@ describe('a scenario with streams', () => {
       'write consumer_limits: null',
     ],
     [{ faults: [{ consumerStepDown: true, at: '1s' }] }, 'its streams have no consumer'],
+    [{ streams: [{ ...ONE[0], consumers: [{ durable_name: 'a' }] }] }, 'own keys under config'],
+    [{ streams: [{ ...ONE[0], subjects: ['a'] }] }, 'own keys under config'],
     [{ streams: [{ ...ONE[0], consumers: ['a', 'a'] }] }, '"a" is not a name of its own'],
     [
       {
