@@ -295,6 +295,20 @@ it.each([
   expect(busy.map(({ subject, nth, hold }) => [subject, nth, hold])).toEqual(expected);
 });
 
+it.each([
+  ['at its start', -1, true],
+  ['during its work', 200, false],
+])('a watch that gets a value %s leaves the shutdown in a handler: %s', (_, atMs, isLeft) => {
+  const messages = work([50, 20], 'serial');
+  const value = { ...stepsOf(messages)[0]!, stream: 'KV_config', consumer: 'x1', sentAs: 0, atMs };
+  const steps = [value, ...stepsOf(messages)].sort((one, other) => one.atMs - other.atMs);
+  const baseline = baselineOf(messages, { steps });
+  const points = pointsOf(baseline, 'sigterm');
+  expect(points.some(({ at, amidMessages }) => amidMessages && at === 'work')).toBe(isLeft);
+  const { notTested } = new Coverage(baseline, null, { ...optionsOf('sigterm'), ignore: [] });
+  expect(notTested.some((text) => text.endsWith('shutdown of shop in a handler'))).toBe(!isLeft);
+});
+
 it('a shutdown in a handler also meets the messages that another service passes on', () => {
   const baseline = { ...baselineOf(work([50, 50], 'serial')), sends: Array(10).fill('first') };
   const busy = pointsOf(baseline, 'sigterm').filter(

@@ -39,6 +39,7 @@ import { shortRefusals } from './refusal-points.js';
 import { relaysLeftOut } from './relay-points.js';
 import type { OmittedFault, Trial } from './report.js';
 import { requestsLeftOut } from './request-points.js';
+import { shutdownsLeftOut } from './shutdown-points.js';
 import { groupBy, siteText } from './sites.js';
 import { teamSituation } from './team-points.js';
 import type { TrialRun } from './trial.js';
@@ -176,6 +177,7 @@ export class Coverage {
       ...mixedPublishes(this.#baseline),
       ...unwokenRelays(this.#baseline),
       ...shortRefusals(this.#plan?.trials ?? [], this.#baseline),
+      ...(this.#options.faults.includes('sigterm') ? shutdownsLeftOut(this.#baseline) : []),
       ...this.#partitionsLeftOut(),
       ...this.#servicesWithoutFault(),
       ...this.#services

@@ -72,9 +72,24 @@ function usualFrom(first: number, baseline: Baseline): number {
   return number;
 }
 
-/** Whether each of its messages comes again if it is away. */
-function missesNothing({ steps }: KnownService, { streams }: Baseline): boolean {
-  return inputsIn(steps).every((step) => step.kind === 'request' || isDurableIn(streams, step));
+/** Whether each of its messages comes again if it is away. So does what each start reads, such as the values of a watch. */
+function missesNothing({ steps, readyMs = 0 }: KnownService, { streams }: Baseline): boolean {
+  const inputs = inputsIn(steps);
+  const isKept = (step: TimedStep): boolean =>
+    step.kind === 'request' || isDurableIn(streams, step);
+  const startedMs = Math.max(readyMs, inputs.find(isKept)?.atMs ?? 0);
+  const isOfStart = ({ kind, atMs, sentAs = 0 }: TimedStep): boolean =>
+    kind === 'delivery' && sentAs === 0 && atMs < startedMs;
+  const others = inputs.filter((step) => !isKept(step));
+  return others.length === 0 || (inputs.some(isKept) && others.every(isOfStart));
+}
+
+/** The services with a slow handler in whose shutdown no trial sends a message, in words. */
+export function shutdownsLeftOut(baseline: Baseline): string[] {
+  return baseline.services
+    .filter(({ steps }) => steps.some(({ handling }) => (handling?.workMs ?? 0) >= SLOW_MS))
+    .filter((service) => amidSlowHandlers(service, baseline).length === 0)
+    .map(({ name }) => `a message that arrives during the shutdown of ${name} in a handler`);
 }
 
 /**
