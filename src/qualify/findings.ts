@@ -1,4 +1,5 @@
 /** What a run shows against the servers, in a form that can be recognised in another run. */
+import type { FaultKind } from '../scenario/types.js';
 import type { SymptomResult } from './stream-result.js';
 import type { StreamsSummary } from './run.js';
 
@@ -9,10 +10,12 @@ export interface Finding extends SymptomResult {
   readonly stream: string | null;
   /** Those of its stream. */
   readonly workloads?: readonly string[];
+  /** The kinds of fault that have met its stream, or one that it copies. */
+  readonly metBy?: readonly FaultKind[];
 }
 
 /** Every symptom of every stream. The gravest one of a stream comes first. */
-export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
+export function findingsOf({ reasons, streams, faults }: StreamsSummary): Finding[] {
   const crash = { verdict: 'violated', symptom: 'crashed', traits: 'server', amount: 1 } as const;
   const crashes = reasons
     .filter(({ verdict }) => verdict === 'violated')
@@ -23,15 +26,22 @@ export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
       parts,
       text,
     }));
-  const ofStreams = streams.flatMap(({ name, traits, symptom: gravest, symptoms, workloads }) =>
-    symptoms
-      .map((each): Finding => ({
-        ...each,
-        traits,
-        stream: name,
-        workloads: workloads.map((one) => one.name),
-      }))
-      .sort((one, other) => Number(other.symptom === gravest) - Number(one.symptom === gravest)),
+  const kindsAt = (names: readonly (string | null)[]): FaultKind[] => [
+    ...new Set(
+      faults.filter(({ met }) => met.some((each) => names.includes(each))).map(({ kind }) => kind),
+    ),
+  ];
+  const ofStreams = streams.flatMap(
+    ({ name, origin, traits, symptom: gravest, symptoms, workloads }) =>
+      symptoms
+        .map((each): Finding => ({
+          ...each,
+          traits,
+          stream: name,
+          workloads: workloads.map((one) => one.name),
+          metBy: kindsAt([name, origin]),
+        }))
+        .sort((one, other) => Number(other.symptom === gravest) - Number(one.symptom === gravest)),
   );
   return [...crashes, ...ofStreams];
 }

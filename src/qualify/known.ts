@@ -1,5 +1,6 @@
 /** Recognises the findings that look like a bug of docs/server-bugs.md. They still count. */
 import { isAtLeast } from '../nats/version.js';
+import type { FaultKind } from '../scenario/types.js';
 import { STARTED_EMPTY } from './backlog.js';
 import { FULL_REFUSAL } from './config.js';
 import { EVERYWHERE, UNMARKED } from './differences.js';
@@ -7,17 +8,25 @@ import type { Finding } from './findings.js';
 import { CATCH_UP_RETRY } from './log-signs.js';
 import { PUSHED_OUT } from './workloads/rules.js';
 
-type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer' | 'parts' | 'workloads' | 'text'>;
+type Likeness = Pick<
+  Finding,
+  'symptom' | 'traits' | 'consumer' | 'parts' | 'workloads' | 'metBy' | 'text'
+>;
 
 interface KnownBug {
   readonly title: string;
   /** It is looked for from the first of these versions on, and before the second. */
   readonly since?: Parameters<typeof isAtLeast>[1];
   readonly before?: Parameters<typeof isAtLeast>[1];
+  /** It takes one of these faults. Default: none. */
+  readonly needs?: readonly FaultKind[];
   readonly isLike: (finding: Likeness) => boolean;
 }
 
 const LEADERLESS = 'temporarily unavailable (10008)';
+const CRASHES: readonly FaultKind[] = ['kill', 'killAll', 'wipe', 'truncate'];
+/** These can leave a stream with two leaders. */
+const CUTS: readonly FaultKind[] = ['partition', 'freeze'];
 
 const KNOWN: readonly KnownBug[] = [
   {
@@ -50,12 +59,14 @@ const KNOWN: readonly KnownBug[] = [
   },
   {
     title: 'A refused compare-and-set is stored',
+    needs: CUTS,
     isLike: ({ traits, parts = [] }) =>
       (parts.includes('conflicts') && !traits.includes('1 replica')) ||
       parts.includes('copied conflicts'),
   },
   {
     title: 'A full stream stores what it refused',
+    needs: CUTS,
     isLike: ({ traits, parts = [], text }) =>
       parts.includes('refusals') && FULL_REFUSAL.test(text) && !traits.includes('1 replica'),
   },
@@ -72,10 +83,12 @@ const KNOWN: readonly KnownBug[] = [
   },
   {
     title: 'A crash brings back a message of a purged subject',
+    needs: CRASHES,
     isLike: ({ symptom, parts = [] }) => symptom === 'revived' && parts.includes(PUSHED_OUT),
   },
   {
     title: 'An erased message makes a stream forget its message ids',
+    needs: CRASHES,
     isLike: ({ parts = [], workloads = [] }) =>
       parts.includes('message ids') && workloads.includes('deletes'),
   },
@@ -89,6 +102,7 @@ const KNOWN: readonly KnownBug[] = [
   },
   {
     title: 'A killed replica keeps expired messages of a stream with markers',
+    needs: CRASHES,
     isLike: ({ symptom, traits, parts = [] }) =>
       symptom === 'lingering' &&
       parts.includes('replicas') &&
@@ -101,6 +115,7 @@ const KNOWN: readonly KnownBug[] = [
   },
   {
     title: 'An interest stream drops a message while it scales down',
+    needs: CRASHES,
     isLike: ({ symptom, traits }) => symptom === 'lost' && traits === 'interest stream, scaled',
   },
   {
@@ -136,7 +151,9 @@ const KNOWN: readonly KnownBug[] = [
 export function knownBugOf(finding: Likeness, version: string): string | null {
   const isIn = ({ since = [0, 0], before }: KnownBug): boolean =>
     isAtLeast(version, since) && !(before !== undefined && isAtLeast(version, before));
-  return KNOWN.find((bug) => isIn(bug) && bug.isLike(finding))?.title ?? null;
+  const hasCause = ({ needs }: KnownBug): boolean =>
+    needs?.some((kind) => finding.metBy?.includes(kind) ?? true) ?? true;
+  return KNOWN.find((bug) => isIn(bug) && hasCause(bug) && bug.isLike(finding))?.title ?? null;
 }
 
 export function likenessText(title: string): string {

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { knownBugOf } from '../../../src/qualify/known.js';
 import type { Symptom } from '../../../src/qualify/symptoms.js';
+import type { FaultKind } from '../../../src/scenario/types.js';
 
 const PAGE = readFileSync('docs/server-bugs.md', 'utf8');
 
@@ -111,4 +112,22 @@ it.each([
   const traits = 'stream, replicated, delete markers';
   const title = knownBugOf({ symptom: 'lost', traits, consumer: null, parts, text: '' }, '2.15.3');
   expect(title !== null && PAGE.includes(`## ${title}\n`)).toBe(is);
+});
+
+it.each<[Symptom, string, string, FaultKind]>([
+  ['misreported', 'stream, replicated', 'conflicts', 'partition'],
+  ['duplicated', 'stream, replicated', 'message ids', 'killAll'],
+  ['lost', 'interest stream, scaled', 'messages', 'kill'],
+])('%s (%s, %s) is a bug of the manual only after a %s', (symptom, traits, part, kind) => {
+  const finding = {
+    symptom,
+    traits,
+    consumer: null,
+    parts: [part],
+    workloads: ['deletes'],
+    text: '',
+  };
+  const isKnown = (metBy: FaultKind[]): boolean =>
+    knownBugOf({ ...finding, metBy }, '2.15.2') !== null;
+  expect([isKnown(['stepDown', 'update']), isKnown(['update', kind])]).toEqual([false, true]);
 });
