@@ -127,6 +127,12 @@ onServers('the search outside NATS', () => {
         'confirms after an error, and retries from memory',
         'resetFirst: true',
       ],
+      [
+        'killBeforeDependencyRequest',
+        'stream',
+        'buffers other jobs, and sends no nak',
+        'allHang: true',
+      ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],

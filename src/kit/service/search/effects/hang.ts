@@ -23,6 +23,8 @@ interface Hang extends Ending {
   readonly endedAfterMs: number | null;
   /** Whether a final answer has ended the hang. The kill then came at once, before later work could repair anything. */
   readonly wasCutShort: boolean;
+  /** Whether it has finished any message meanwhile. It may have left that one to its ack wait. */
+  readonly wentOn: boolean;
   /** How long it took to accept a further request of that kind, such as a repeat; null: it accepted none. */
   readonly acceptedAfterMs: number | null;
 }
@@ -64,7 +66,10 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
   const endedMs = message?.finishedMs ?? steps.slice(from).find(isEnd)?.atMs;
   if (!wasCutShort) await passes(UNDER_WAY_MS, parts.signal);
   exchanges.hanging = null;
-  const seen = { hungMs: timestamp() - beganMs, wasCutShort };
+  const wentOn =
+    step !== null &&
+    steps.slice(from).some((each) => each.service === step.service && each.handling !== undefined);
+  const seen = { hungMs: timestamp() - beganMs, wasCutShort, wentOn };
   const since = (atMs?: number): number | null => (atMs === undefined ? null : atMs - beganMs);
   const acceptedMs = step === null ? undefined : furtherReplyIn(steps.slice(from), step)?.atMs;
   const times = { endedAfterMs: since(endedMs), acceptedAfterMs: since(acceptedMs) };
@@ -96,10 +101,10 @@ export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
  * By then a retry may have got through, so one trial lets none. The long ones hold no message back, because any of
  * them may be a repeat, or meet a state that the time-out has left.
  */
-function aroundAnswer({ endedAfterMs, hungMs, wasCutShort }: Hang): Partial<FaultPoint>[] {
-  if (endedAfterMs === null) return [];
-  const earlierMs = Math.floor(BEFORE_THE_RETRY * endedAfterMs) - UNDER_WAY_MS;
+function aroundAnswer({ endedAfterMs, hungMs, wasCutShort, wentOn }: Hang): Partial<FaultPoint>[] {
   const long = { pastAnswer: true, hold: 0 };
+  if (endedAfterMs === null) return wentOn ? [{ ...long, allHang: true }] : [];
+  const earlierMs = Math.floor(BEFORE_THE_RETRY * endedAfterMs) - UNDER_WAY_MS;
   return [
     ...(endedAfterMs > UNDER_WAY_MS ? [hangingFor(earlierMs)] : []),
     ...(wasCutShort ? [{ ...hangingFor(hungMs), pastAnswer: true }, long] : []),
