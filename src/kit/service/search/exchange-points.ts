@@ -237,7 +237,12 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
     const isInParts = service.exchanges.some(
       (each) => each.dependency === dependency && each.restMs !== undefined,
     );
+    const { steps, readyMs = 0 } = service;
+    const workedEarly = steps.some(
+      ({ handling, atMs }) => handling !== undefined && atMs < readyMs,
+    );
     return [
+      ...(workedEarly ? [`the exchanges of ${between} before it was ready`] : []),
       ...(isInParts
         ? [`a fault after the first part of a response to ${service.name} from ${dependency}`]
         : []),

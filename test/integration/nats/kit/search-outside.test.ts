@@ -304,6 +304,26 @@ onServers('the search outside NATS', () => {
       await expect(run).rejects.toThrow('the test started no service storde; did you mean stored?');
     });
 
+    it('a kill follows the ack of another message during a hang', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        await using store = await openStore();
+        const jobs = await nats.stream(JOBS);
+        const MISTAKE = 'queues jobs in memory behind a slow write';
+        await nats.service(PROGRAM, {
+          ...IN_FIXTURES,
+          env: { MISTAKE, DB: await nats.dependency(store.url) },
+        });
+        await jobs.publish(
+          IDS.map((body) => ({ subject: 'jobs.a', body })),
+          { every: '400ms' },
+        );
+        await nats.settled({ quiet: '500ms' });
+        expect(store.keys).toEqual(expect.arrayContaining(IDS));
+      };
+      const { lines } = await searches.search(test, { only: ['killBeforeDependencyRequest'] });
+      expect(lines[0]).toMatch(/^failed at killBeforeDependencyRequest(?!.*5500ms)/);
+    });
+
     it('an idle close waits for the messages that the service has put off', async () => {
       const test: SearchedTest = async ({ nats }) => {
         const close = { at: 'test', nth: 3, hold: 3, quiet: '300ms', idleClose: true } as const;
@@ -362,7 +382,7 @@ onServers('the search outside NATS', () => {
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
       expect(progress.filter((line) => /^\d+ of 38: /.test(line))).toHaveLength(38);
-      expect(notTested).toContain('an outage of store of more than 1 s');
+      expect(notTested).toContain('an outage or a hang of store of more than 1 s');
     });
 
     it('a handler that only logs its error gets the message again before the ack wait is over', async () => {

@@ -25,8 +25,8 @@ interface Hang extends Ending {
   readonly wasCutShort: boolean;
   /** Whether it has finished any message meanwhile. It may have left that one to its ack wait. */
   readonly wentOn: boolean;
-  /** How long it took to accept a further request of that kind, such as a repeat; null: it accepted none. */
-  readonly acceptedAfterMs: number | null;
+  /** How long it took to confirm further messages. */
+  readonly acceptedAfterMs: readonly number[];
 }
 
 export function hangMsOf({ hangsFor }: FaultPoint): number {
@@ -66,23 +66,28 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
   const endedMs = message?.finishedMs ?? steps.slice(from).find(isEnd)?.atMs;
   if (!wasCutShort) await passes(UNDER_WAY_MS, parts.signal);
   exchanges.hanging = null;
-  const wentOn =
-    step !== null &&
-    steps.slice(from).some((each) => each.service === step.service && each.handling !== undefined);
-  const seen = { hungMs: timestamp() - beganMs, wasCutShort, wentOn };
-  const since = (atMs?: number): number | null => (atMs === undefined ? null : atMs - beganMs);
-  const acceptedMs = step === null ? undefined : furtherReplyIn(steps.slice(from), step)?.atMs;
-  const times = { endedAfterMs: since(endedMs), acceptedAfterMs: since(acceptedMs) };
+  const ends = steps
+    .slice(from)
+    .filter((each) => each.service === step?.service && each.handling !== undefined);
+  const seen = { hungMs: timestamp() - beganMs, wasCutShort, wentOn: ends.length > 0 };
+  const times = {
+    endedAfterMs: endedMs === undefined ? null : endedMs - beganMs,
+    acceptedAfterMs: step === null ? [] : acceptancesIn(ends, step).map((atMs) => atMs - beganMs),
+  };
   return { ...(await endProcess('SIGKILL', on)), ...seen, ...times };
 }
 
-/** The first reply may have its error in the body, where lockstep cannot see it. */
-function furtherReplyIn(steps: readonly TimedStep[], request: Step): TimedStep | undefined {
-  return steps
-    .filter(({ service, subject }) => service === request.service && subject === request.subject)
-    .filter(({ kind }) => kind === 'reply' || kind === 'error')
-    .slice(1)
-    .find(({ kind, rejection }) => kind === 'reply' && rejection === undefined);
+/**
+ * When the service first confirmed any further message, and one of the same kind, such as a repeat. The first
+ * answer to the message itself does not count: it may have its error in the body, where lockstep cannot see it.
+ */
+function acceptancesIn(own: readonly TimedStep[], struck: Step): number[] {
+  const first = own.find((each) => messageKey(each) === messageKey(struck));
+  const accepted = own.filter(
+    (each) => each !== first && isFinalAnswer(each) && each.rejection === undefined,
+  );
+  const firsts = [accepted[0], accepted.find(({ subject }) => subject === struck.subject)];
+  return [...new Set(firsts)].flatMap((each) => each?.atMs ?? []);
 }
 
 /** @internal */
@@ -91,7 +96,10 @@ export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
   if (proof.miss !== null || on.point.hangsFor === undefined) return proof;
   const text = `${proof.text}, after ${duration(hang.hungMs)}`;
   if (on.point.resetFirst === true) return { ...proof, text };
-  const further = on.point.pastAnswer === true ? afterAcceptance(hang) : aroundAnswer(hang);
+  const further = [
+    ...afterAcceptance(hang),
+    ...(on.point.pastAnswer === true ? [] : aroundAnswer(hang)),
+  ];
   return { ...proof, text, further };
 }
 
@@ -112,11 +120,11 @@ function aroundAnswer({ endedAfterMs, hungMs, wasCutShort, wentOn }: Hang): Part
   ];
 }
 
-/** A reply is a promise from its first moment on, and a later time-out may make up for it. */
+/** A confirmation is a promise from its first moment on, and a later time-out may make up for it. */
 function afterAcceptance({ acceptedAfterMs, hungMs }: Hang): Partial<FaultPoint>[] {
-  return acceptedAfterMs !== null && hungMs - acceptedAfterMs > 2 * UNDER_WAY_MS
-    ? [hangingFor(acceptedAfterMs)]
-    : [];
+  return acceptedAfterMs
+    .filter((ms) => hungMs - ms > 2 * UNDER_WAY_MS)
+    .map((ms) => ({ ...hangingFor(ms), pastAnswer: true }));
 }
 
 function hangingFor(ms: number): Partial<FaultPoint> {

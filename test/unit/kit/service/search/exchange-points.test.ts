@@ -224,6 +224,15 @@ it('the exchanges beyond the limit are named', () => {
   ]);
 });
 
+it.each([
+  [0, []],
+  [1e9, ['the exchanges of shop with db before it was ready']],
+])('a service that is ready at %i ms names %j', (readyMs, texts) => {
+  const baseline = baselineOf(trialOf([50], 450, createPrng(1)));
+  const services = [{ ...baseline.services[0]!, readyMs }];
+  expect(exchangesLeftOut({ ...baseline, services })).toEqual(texts);
+});
+
 const placesIn = (baseline: Baseline): unknown[] =>
   (atExchanges('response')({ baseline, options: {}, prng: createPrng(1) }) as Goal[]).map(
     ({ points: [point] }) => point!.at ?? point!.exchange,
