@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { knownBugOf } from '../../../src/qualify/known.js';
+import { streamsRunJunit } from '../../../src/qualify/report/run.js';
 import type { Symptom } from '../../../src/qualify/symptoms.js';
 import type { FaultKind } from '../../../src/scenario/types.js';
 
@@ -130,4 +131,26 @@ it.each<[Symptom, string, string, FaultKind]>([
   const isKnown = (metBy: FaultKind[]): boolean =>
     knownBugOf({ ...finding, metBy }, '2.15.2') !== null;
   expect([isKnown(['stepDown', 'update']), isKnown(['update', kind])]).toEqual([false, true]);
+});
+
+it('the JUnit report labels the stream that looks like a known bug, and no other', () => {
+  const symptoms = [{ symptom: 'stuck', verdict: 'stalled', consumer: null, text: 'it is stuck' }];
+  const failed = { verdict: 'stalled', symptoms, reasons: ['it is stuck'], workloads: [] };
+  const streams = ['mirror, scaled', 'mirror, replicated'].map((traits, at) => ({
+    ...failed,
+    name: `M${at}`,
+    traits,
+  }));
+  const lists = { reasons: [], faults: [], notTested: [] };
+  const summary = {
+    ...lists,
+    name: 'x',
+    version: '2.15.2',
+    upgradeTo: null,
+    elapsedMs: 1,
+    streams,
+  };
+  expect(streamsRunJunit(summary as never, 'replay').match(/M\d: it looks like/g)).toEqual([
+    'M0: it looks like',
+  ]);
 });

@@ -116,7 +116,7 @@ onServers('the readings of a stream', () => {
 
   it('follow a load on both sides of a partition, and a series through each server', async () => {
     const publish = vi.spyOn(Publisher.prototype, 'publish');
-    const { summary } = await runHarmed({
+    const { summary, events } = await runHarmed({
       streams: [{ config: { name: 'S', num_replicas: 3 } }],
       faults: [{ partition: 'isolate:leader', at: '100ms', for: '2s' }],
     });
@@ -126,6 +126,7 @@ onServers('the readings of a stream', () => {
     const sizes = [calls.slice(0, -420), calls.slice(-300)].map(ofCalls);
     expect([summary.verdict, ...sizes]).toEqual(['held', 3, 3]);
     expect(renderStreamsRun(summary, SHOWN)).toMatch(/partition n\d \| n\d n\d at .+ for \d/);
+    expect(JSON.stringify(events)).toMatch(/"text":"n\d \| n\d n\d"/);
   });
 
   it('find a server whose clients do not reach new subjects of a stream', async () => {
