@@ -108,10 +108,12 @@ export function dutiesOf(stream: TestedStream, removedMs: RemovedMs): Duties {
   const lasts = advances.map(({ last }) => last);
   const heldMs = (seq: number): number | undefined => advances[countBelow(lasts, seq)]?.atMs;
   const inOrder = due.toSorted((one, other) => one.sentMs - other.sentMs);
-  // A stream with sources has its own sequences, so only the count shows how far it has come.
+  // A stream with sources has its own sequences, so only the count shows how far it has come. What it never got may lie anywhere.
+  const firstSeq = firstSeqOf(stream.config);
+  const missed = isKept ? 0 : Math.max(0, due.length - ((lasts.at(-1) ?? 0) - firstSeq + 1));
   const copiedMs = ({ seq }: Published, at: number): number | undefined => {
-    if (hasSources(stream.config) && !isKept) return undefined;
-    const atMs = heldMs(hasSources(stream.config) ? firstSeqOf(stream.config) + at : seq!);
+    const own = hasSources(stream.config) ? firstSeq + at - missed : seq!;
+    const atMs = own < firstSeq ? undefined : heldMs(own);
     return atMs && Math.min(atMs, blockedMs);
   };
   const copying: Duty = {

@@ -1,20 +1,14 @@
 /** Finds the answers and reports of a stream that its own messages refute. */
 import { maxOf, minOf, sumOf } from '../base/collections.js';
-import type { Json } from '../base/json.js';
 import { counted, grouped } from '../base/text.js';
 import type { StreamState } from '../core/stream/types.js';
-import { FULL, FULL_REFUSAL, refusingLimits, SIZE_REFUSAL } from './config.js';
 import type { Published, Refused } from './ledger.js';
-import { RECORD_BYTES_MAX } from './limits.js';
 import type { Copy } from './losses.js';
 import { EXPECTED_REVISION } from './publisher.js';
-import { sizeMaxOf } from './room.js';
 import type { Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
-
-const UNMET_EXPECTATION = /wrong last (sequence|msg ID)|expected stream does not match/;
 
 export function storedRefusals(refused: readonly Refused[], seqOf: Seen['seqOf']): Obstacle[] {
   const stored = refused.flatMap(({ message, response }) => {
@@ -60,31 +54,6 @@ export function falseDuplicates(refused: readonly Refused[], seqOf: Seen['seqOf'
   return proven('lost', 'new messages', lost, ({ message }, amount) => {
     const what = `${counted(amount, 'new message')} that it called a duplicate`;
     return `it lacks ${what}, the first on ${message.subject}`;
-  });
-}
-
-/**
- * A client does not repeat a message after a permanent error, so no fault excuses one that cannot apply.
- *
- * @param configs  all that the stream can have had
- * @param sizes  those that it has taken
- */
-export function impossibleRefusals(
-  refused: readonly Refused[],
-  configs: readonly Json[],
-  sizes: readonly number[],
-): Obstacle[] {
-  const mayBeFull = configs.some((config) => refusingLimits(config).has(FULL));
-  const sizeMax = minOf(configs.map(sizeMaxOf));
-  const wrong = refused.filter(({ message: { size, headers }, response }) => {
-    // The messages of workloads expect things, and are refused with their batches.
-    if (headers !== undefined) return false;
-    const fits = size + RECORD_BYTES_MAX <= sizeMax && sizes.includes(size);
-    if (FULL_REFUSAL.test(response)) return fits && !mayBeFull;
-    return UNMET_EXPECTATION.test(response) || (fits && SIZE_REFUSAL.test(response));
-  });
-  return proven('misreported', 'errors', wrong, ({ response }, amount) => {
-    return `it has refused ${counted(amount, 'message')} with an error that cannot apply: ${response}`;
   });
 }
 

@@ -34,7 +34,7 @@ const ROUND_PAUSE_MS = 100;
 
 export const EXPECTED_REVISION = 'Nats-Expected-Last-Subject-Sequence';
 const MESSAGE_ID = 'Nats-Msg-Id';
-const DUPLICATE = 'duplicate';
+export const DUPLICATE = 'duplicate';
 const WITHOUT_ID = 'a message without an id is called a duplicate';
 
 const CONFLICTS: readonly (number | null)[] = [

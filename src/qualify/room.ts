@@ -39,7 +39,7 @@ async function countOn(subject: string, stream: string, admin: JetStreamAdmin): 
   return Number.MAX_SAFE_INTEGER;
 }
 
-export function sizeMaxOf(config: Json): number {
+function sizeMaxOf(config: Json): number {
   return Math.min(limitOf(config, 'max_bytes') - RECORD_BYTES_MAX, limitOf(config, 'max_msg_size'));
 }
 

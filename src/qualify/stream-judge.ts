@@ -10,12 +10,8 @@ import { FULL_REFUSAL, hasSources, isQueue, limitOf } from './config.js';
 import { misappliedLimits } from './discard-new.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
-import {
-  copiedRefusals,
-  falseDuplicates,
-  impossibleRefusals,
-  storedRefusals,
-} from './misreports.js';
+import { copiedRefusals, falseDuplicates, storedRefusals } from './misreports.js';
+import { judgeRefusals } from './refusals.js';
 import { outagesOf } from './outages.js';
 import { pausesOf } from './pauses.js';
 import { stallLimitOf } from './stall-limits.js';
@@ -53,6 +49,7 @@ import {
   INFO,
   LIFTED,
   OLD_CONNECTIONS,
+  PERMANENT_ERRORS,
   SKIPPABLE,
   UNCONFIRMED,
   UNFINISHED_SCALING,
@@ -341,11 +338,7 @@ export class StreamJudge {
     pushAll(this.#obstacles, [
       ...this.#recovery.refusedByLimits,
       ...this.#misappliedLimits(),
-      ...impossibleRefusals(
-        publisher.refused,
-        this.stream.revisions.configs,
-        publisher.acceptedSizes,
-      ),
+      ...this.#impossibleRefusals(),
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#wrongUnderLoad(),
@@ -452,6 +445,17 @@ export class StreamJudge {
       ...(hasMarkers ? [] : exceededLimits(watch.sightings, periods, disturbances)),
       ...(hasMarkers ? [] : lateExpiries(watch.sightings, periods, disturbances)),
     ];
+  }
+
+  #impossibleRefusals(): readonly Obstacle[] {
+    const { publisher, revisions, untested } = this.stream;
+    const { obstacles, hasDoubtful } = judgeRefusals(
+      publisher.refused,
+      revisions.configs,
+      publisher.acceptedSizes,
+    );
+    if (hasDoubtful) untested.push(PERMANENT_ERRORS);
+    return obstacles;
   }
 
   #misappliedLimits(): Obstacle[] {

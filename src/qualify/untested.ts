@@ -63,6 +63,7 @@ export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const CALM_WORK = 'some work without a fault';
 export const SLOW_FAULT = 'some checks during a fault';
 export const OLD_CONNECTIONS = 'old connections';
+export const PERMANENT_ERRORS = 'some errors of publishes';
 export const UNCONFIRMED = 'a difference in one reading';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
@@ -108,6 +109,7 @@ const REMARKS = new Map([
     ' (the run did not outlast one that it read, or a limit or a client can have removed it)',
   ],
   [OLD_CONNECTIONS, ' (one broke while its server was running)'],
+  [PERMANENT_ERRORS, ' (they were permanent, and no limit of the stream explains them)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed or fell behind without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
@@ -148,6 +150,7 @@ const EXCUSED = [
   CALM_WORK,
   SLOW_FAULT,
   OLD_CONNECTIONS,
+  PERMANENT_ERRORS,
   UNCONFIRMED,
   MIXED_WORK,
   OUTAGES.failing,

@@ -4,7 +4,6 @@ import { Alterations } from '../../../src/qualify/alterations.js';
 import { ID_HEADER, idHeaderOf, Ledger, type Published } from '../../../src/qualify/ledger.js';
 import {
   copiedRefusals,
-  impossibleRefusals,
   miscount,
   misnumbered,
   misweighed,
@@ -314,21 +313,4 @@ it.each([
   const before = { first, last: 3, messages: 0 };
   const copy = { server: 'n1', held: new Map(), upTo: Infinity, before, after: before };
   expect(miscount(copy, true, false)).toMatchObject(found);
-});
-
-it.each<[string, object, boolean]>([
-  ['maximum messages exceeded', {}, true],
-  ['maximum messages exceeded', { max_msgs: 5 }, true],
-  ['maximum messages exceeded', { max_msgs: 5, discard: 'new' }, false],
-  ['maximum bytes exceeded', { max_bytes: 100 }, false],
-  ['message size exceeds maximum allowed', {}, true],
-  ['message size exceeds maximum allowed', { max_msg_size: 128 }, false],
-  ['wrong last sequence: 7', {}, true],
-  ['insufficient resources', {}, false],
-  ['stream store closed', {}, false],
-])('the error "%s" cannot apply to a stream that once had %j: %s', (response, limits, is) => {
-  const message = new Ledger(0).add('a', 128, 0);
-  const countOf = (own: Published): number =>
-    impossibleRefusals([{ message: own, response }], [{ ...limits }, {}], [128]).length;
-  expect([countOf(message), countOf({ ...message, headers: {} })]).toEqual([Number(is), 0]);
 });

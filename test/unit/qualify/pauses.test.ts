@@ -236,21 +236,26 @@ it.each<Part>(['delivery', 'mirror'])('a pause of the %s that has ended is named
   expect(noted(runOf(part, { pause: [0, 0] })[0], 0, 40_000)).toEqual([[]]);
 });
 
-it.each<[Part, Json]>([
-  ['delivery', {}],
-  ['mirror', {}],
-  ['mirror', { sources: [{ name: 'O' }] }],
-])('a %s with %j that never pauses is named once it is 10 s behind', (part, config) => {
-  const topicsAt = (slowness: number): unknown[] => {
-    const [stream] = runOf(part, { pause: [0, 0], slowness });
-    Object.assign(stream.config, config);
-    const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
-    return [untestedInCalms(stream, disturbances), noted(stream, 0, 40_000)];
-  };
-  expect(topicsAt(1.02)).toEqual([[], [[]]]);
-  expect(topicsAt(1.1)[0]).toEqual([CALM_WORK]);
-  expect(topicsAt(2)).toEqual([[CALM_WORK], [[], MIXED_WORK]]);
-});
+it.each<[Part, Json, boolean]>([
+  ['delivery', {}, false],
+  ['mirror', {}, false],
+  ['mirror', { sources: [{ name: 'O' }] }, false],
+  ['mirror', { sources: [{ name: 'O' }] }, true],
+])(
+  'a %s with %j that never pauses is named once it is 10 s behind, with limits: %s',
+  (part, config, mayLackMessages) => {
+    const topicsAt = (slowness: number): unknown[] => {
+      const [stream] = runOf(part, { pause: [0, 0], slowness });
+      Object.assign(stream.config, config);
+      Object.assign(stream.origins[0]!, { mayLackMessages });
+      const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
+      return [untestedInCalms(stream, disturbances), noted(stream, 0, 40_000)];
+    };
+    expect(topicsAt(1.02)).toEqual([[], [[]]]);
+    expect(topicsAt(1.1)[0]).toEqual([CALM_WORK]);
+    expect(topicsAt(2)).toEqual([[CALM_WORK], [[], MIXED_WORK]]);
+  },
+);
 
 it('a server that takes none of its share between two upgrades has stalled', () => {
   const [stream] = runOf('server', { pause: [0, 150] });
