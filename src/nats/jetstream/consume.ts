@@ -16,8 +16,8 @@ export interface Received extends Pick<Msg, 'subject' | 'data'> {
 export interface Delivery extends Received {
   /** The number of this delivery within the consumer. */
   readonly deliverySeq: number;
-  /** Whether the server has counted an earlier delivery of this message. */
-  readonly isRedelivery?: boolean;
+  /** The server's count of the deliveries of this message, from 1. */
+  readonly attempt?: number;
   /** When the pull that it answers was sent, in milliseconds since 1970; null: it was pushed. */
   readonly pulledMs: number | null;
   /** True: the servers have confirmed the acknowledgement. */
@@ -75,7 +75,7 @@ export async function consumeUntil(
         );
       const nak = (): void => void attempt(() => message.respond('-NAK'));
       const { seq, timestamp, deliverySeq } = fields;
-      const numbers = { seq, timestamp, deliverySeq, isRedelivery: fields.attempt > 1 };
+      const numbers = { seq, timestamp, deliverySeq, attempt: fields.attempt };
       onDelivery({ subject, data, headers, ...numbers, pulledMs, ack, nak });
       onEach?.(false);
     };

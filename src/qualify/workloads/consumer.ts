@@ -89,8 +89,6 @@ export class TestedConsumer implements Client, Changeable {
   readonly #title: string;
   readonly #deliveries: Deliveries;
   readonly #passes = new Passes();
-  /** The messages that first came as redeliveries, though no number of a delivery was missing. */
-  readonly #unsent: { readonly sentMs: number; readonly atMs: number }[] = [];
   /** By reading: the result of `newestMsOf`. */
   readonly #newestMs = new Map<Seen['held'], number>();
   /** Null: nobody pulls, or it takes no such pull. */
@@ -241,9 +239,9 @@ export class TestedConsumer implements Client, Changeable {
       return void delivery.ack().then((isConfirmed) => {
         if (isConfirmed && message === undefined) this.#deliveries.markers++;
       });
+    const sinceMs = this.#deliveries.deliveredMs(message) || message.sentMs;
+    this.#passes.noteAttempt(delivery.seq, delivery.attempt ?? 1, sinceMs);
     const isFirst = this.#deliveries.add(message, delivery, Date.now());
-    if (isFirst && delivery.isRedelivery === true && !this.#passes.hasGapSince(message.sentMs))
-      this.#unsent.push({ sentMs: message.sentMs, atMs: Date.now() });
     const mistake = this.#mistakeWith(message, isFirst);
     const note = (cause: Cause, hasFailed: boolean): void => {
       // A backlog that keeps coming must not hide a stall of all other messages.
@@ -369,11 +367,10 @@ export class TestedConsumer implements Client, Changeable {
     const waitsNs = [this.answer['ack_wait'], this.answer['backoff'] ?? []]
       .flat()
       .map((ns) => numberOf(ns));
-    if (minOf(waitsNs) < STEADY_WAIT_NS) return [];
     const isCalm = (fromMs: number, untilMs: number): boolean =>
       (overMs > 0 && fromMs >= overMs) || !isUpset(fromMs, untilMs);
-    const unsent = this.#unsent.filter(({ sentMs, atMs }) => isCalm(sentMs, atMs));
-    const gaps = [...this.#passes.gaps(isCalm), ...unsent.map(() => 1)];
+    const numbered = minOf(waitsNs) < STEADY_WAIT_NS ? [] : this.#passes.gaps(isCalm);
+    const gaps = [...numbered, ...this.#passes.unsent(isCalm)];
     const count = sumOf(gaps, (each) => each);
     if (gaps.length < DROPPED_MIN.gaps || count < DROPPED_MIN.deliveries) return [];
     const text = `${this.#title} counted ${grouped(count)} deliveries that never came, and no fault explains that`;

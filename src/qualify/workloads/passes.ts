@@ -27,6 +27,9 @@ export class Passes {
   readonly #marks: { readonly fromMs: number; readonly atMs: number; readonly seq: number }[] = [];
   readonly #gaps: Gap[] = [];
   readonly #arrived = new Set<number>();
+  /** By sequence: the count of its latest delivery. */
+  readonly #attempts = new Map<number, number>();
+  readonly #unsent: Omit<Gap, 'first'>[] = [];
 
   add({ seq, deliverySeq }: Pick<Delivery, 'seq' | 'deliverySeq'>, atMs: number): void {
     if (deliverySeq !== this.#last.deliverySeq + 1) this.#series = [];
@@ -65,9 +68,23 @@ export class Passes {
     );
   }
 
-  /** Whether the numbers show that a delivery can have been lost since then. */
-  hasGapSince(fromMs: number): boolean {
-    return (this.#gaps.at(-1)?.untilMs ?? -Infinity) >= fromMs;
+  /**
+   * A server can also count a delivery of a message without giving it a number. Call it after `add`.
+   *
+   * @param sinceMs  when the message came last, or was published
+   */
+  noteAttempt(seq: number, attempt: number, sinceMs: number): void {
+    const count = attempt - (this.#attempts.get(seq) ?? 0) - 1;
+    this.#attempts.set(seq, attempt);
+    if (count > 0 && (this.#gaps.at(-1)?.untilMs ?? -Infinity) < sinceMs)
+      this.#unsent.push({ count, fromMs: sinceMs, untilMs: this.#last.atMs });
+  }
+
+  /** As `gaps`, for those deliveries. */
+  unsent(counts: (fromMs: number, untilMs: number) => boolean): number[] {
+    return this.#unsent.flatMap(({ count, fromMs, untilMs }) =>
+      counts(fromMs, untilMs) ? count : [],
+    );
   }
 
   #gapBefore(deliverySeq: number, untilMs: number): Gap {

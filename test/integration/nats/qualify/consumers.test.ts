@@ -97,20 +97,27 @@ onServers('consumers of a scenario', () => {
     expect(reasons.join()).toContain(text);
   });
 
-  it('first deliveries that are lost without a gap in the numbers are found', async () => {
-    const { take } = TestedConsumer.prototype;
-    let deliverySeq = 0;
-    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
-      delivery,
-    ) {
-      if (delivery!.isRedelivery === true || delivery!.seq % 3 !== 0)
-        take.call(this, { ...delivery!, deliverySeq: ++deliverySeq });
-    });
-    const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
-    const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '10s' } });
-    expect(summary.streams[0]!.reasons.join()).toContain('never came');
-  });
+  it.each([1, 2])(
+    'lost deliveries of attempt %i are found without a gap in the numbers',
+    async (attempt) => {
+      const { take } = TestedConsumer.prototype;
+      let deliverySeq = 0;
+      using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+        this: TestedConsumer,
+        delivery,
+      ) {
+        const isHit = delivery!.seq % 3 === 0;
+        if (isHit && delivery!.attempt === attempt) return;
+        // So that there is a second attempt.
+        const ack =
+          isHit && delivery!.attempt! < attempt ? () => Promise.resolve(false) : delivery!.ack;
+        take.call(this, { ...delivery!, ack, deliverySeq: ++deliverySeq });
+      });
+      const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
+      const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '10s' } });
+      expect(summary.streams[0]!.reasons.join()).toContain('never came');
+    },
+  );
 
   it.each([
     ['one message in 60', 60, 'stalled'],
