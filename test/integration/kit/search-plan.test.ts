@@ -671,6 +671,19 @@ it.each([
   ]);
 });
 
+it.each<[Partial<KnownService>, string[]]>([
+  [{ standby: 2 }, ['receive 3', 'ready 2']],
+  [{ standby: 2, hasSiblings: true }, ['receive 3']],
+  [{ standby: 0 }, []],
+])('of two instances with %j, these partitions wait for the return: %j', (fields, moments) => {
+  const baseline = baselineOf(
+    work([20, 20], 'serial', () => 0),
+    { instances: 2, ...fields },
+  );
+  const together = pointsOf(baseline, 'partition').filter((point) => point.together);
+  expect(together.map(({ at = 'receive', nth }) => `${at} ${nth}`)).toEqual(moments);
+});
+
 it('kills come before the first term and after the last', () => {
   const messages = work([20, 20], 'serial', () => 0).map((each) => ({
     ...each,

@@ -31,6 +31,8 @@ export interface KnownService {
   /** The most connections to NATS that an instance had at once. */
   readonly connections?: number;
   readonly hasSiblings: boolean;
+  /** Of its instances in the order of their start, the first that has finished no message while another has, from 1; 0: none. */
+  readonly standby?: number;
   /** Whether it runs in a thread. */
   readonly isFunction?: boolean;
   /** Whether it was ready only after another service had begun to work. */
@@ -138,6 +140,7 @@ export async function observeBaseline(
       .filter(({ service }) => names.includes(service))
       .map((step) => ({ ...step, ...defined({ sentAs: traffic.sentAs.get(step.label) }) }));
     const sentBefore = sentBeforeAny(own);
+    const working = new Set(steps.flatMap(({ service, handling }) => (handling ? service : [])));
     return {
       name,
       steps: withRareStatuses(withDuplicates(withOccurrences(steps), streams), streams),
@@ -151,6 +154,7 @@ export async function observeBaseline(
       connections: maxOf(observers.map(({ mostConnections }) => mostConnections)),
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
+      standby: working.size === 0 ? 0 : names.findIndex((each) => !working.has(each)) + 1,
       isLate:
         (traffic.isOpaque && sentBefore > sentBeforeAny(instances)) ||
         traffic.steps.some(({ service, atMs }) => !names.includes(service) && atMs < readyMs),

@@ -12,7 +12,7 @@ import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { responseOf } from './responses.js';
 import { groupBy } from './sites.js';
-import { connectedGoals, hasSiblings, isForTeam, teamGoals } from './team-points.js';
+import { connectedGoals, hasSiblings, isForTeam, standbyGoals, teamGoals } from './team-points.js';
 
 export interface PlannedTrial {
   readonly point: FaultPoint;
@@ -69,7 +69,11 @@ function planRounds(baseline: Baseline, options: PlanOptions): SearchPlan {
       .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
       .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
     const ofTeams = hasTeamGoals
-      ? [...teamGoals(fault, found, baseline), ...connectedGoals(fault, found, baseline)]
+      ? [
+          ...teamGoals(fault, found, baseline),
+          ...connectedGoals(fault, found, baseline),
+          ...standbyGoals(fault, found, baseline),
+        ]
       : [];
     for (const goal of [...planned, ...ofTeams]) {
       for (const [round, where] of goal.points.entries()) {

@@ -24,6 +24,24 @@ export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline:
   });
 }
 
+/**
+ * A standby shares no work, and takes over while the active instance is cut off. Both may then work once
+ * that one is back. A standby that is cut off itself may take the silence for the end of the other.
+ */
+export function standbyGoals(
+  fault: ServiceFault,
+  goals: readonly Goal[],
+  { services }: Baseline,
+): Goal[] {
+  if (FAULTS[fault].hits !== 'network') return [];
+  return services.flatMap(({ name: service, hasSiblings, standby = 0 }) => {
+    const goal = goals.find(({ points }) => points[0]!.service === service);
+    if (goal === undefined || hasSiblings || standby === 0) return [];
+    const points = [goal.points[0], { service, at: 'ready', nth: standby } as const];
+    return points.map((point) => ({ points: [{ ...point, together: true }], isRepeat: true }));
+  });
+}
+
 /** A disconnect can repair another instance, as by clearing its cache. That shows if the test asks the service. */
 export function connectedGoals(
   fault: ServiceFault,
