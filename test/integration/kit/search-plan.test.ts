@@ -1499,6 +1499,24 @@ describe('the result', () => {
     );
   });
 
+  it.each([
+    [5, { recoverWithin: '5s' }, true],
+    [-5, { recoverWithin: '5s' }, false],
+    [5, {}, false],
+  ])('a publish %i ms after each ack, with %j, is named as not timed: %s', (ms, arm, isNamed) => {
+    const publishes = slow.map(({ ackedMs }) => ({ ...PUBLISH, label: '', atMs: ackedMs + ms }));
+    const steps = [...stepsOf(slow), ...publishes].sort((one, other) => one.atMs - other.atMs);
+    const options = { ...optionsOf('losePublish'), arm, ignore: [] };
+    const { notTested } = new Coverage(baselineOf(slow, { steps }), null, options);
+    expect(notTested.join().includes('recoverWithin for a relay')).toBe(isNamed);
+  });
+
+  it('a reader of a durable is also moved to the leader that crashes', () => {
+    const serversOn = (servers: number): unknown[] =>
+      pointsOf({ ...baselineOf(slow), servers }, 'serverRestart').map(({ server }) => server);
+    expect([3, 1].map((count) => serversOn(count).includes('leading'))).toEqual([true, false]);
+  });
+
   it('names the last publish of a relay, which no redelivery would repeat', () => {
     const isNamed = (subject: string, afterAckMs: number): boolean => {
       const publishes = slow.map(({ ackedMs }) => ({

@@ -52,7 +52,7 @@ export function checkPoint(point: FaultPoint): void {
   parseCount('arm: nth', nth, { min: 1 });
   parseCount('arm: hold', hold, { min: 0 });
   parseCount('arm: exchange', exchange, { min: 1 });
-  if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
+  if (server !== undefined) checkChoice('arm: server', server, ['own', 'other', 'leading']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
   if (point.quiet !== undefined) {

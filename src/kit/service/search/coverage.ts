@@ -34,7 +34,7 @@ import type { Miss } from './injection.js';
 import { killGaps } from './kill-gaps.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
 import { pointText } from './point-text.js';
-import { mixedPublishes, unwokenRelays } from './publish-sites.js';
+import { mixedPublishes, untimedRelays, unwokenRelays } from './publish-sites.js';
 import { shortRefusals } from './refusal-points.js';
 import { relaysLeftOut } from './relay-points.js';
 import type { OmittedFault, Trial } from './report.js';
@@ -380,9 +380,13 @@ export class Coverage {
     const { length } = this.#results.filter(
       ({ trial, arm }) => trial.outcome === 'passed' && arm.recoverWithin === undefined,
     );
+    const relays = untimedRelays(this.#baseline!);
     return length === 0
-      ? []
-      : [`recoverWithin in ${counted(length, 'trial')} (they need not leave work to time)`];
+      ? relays
+      : [
+          ...relays,
+          `recoverWithin in ${counted(length, 'trial')} (they need not leave work to time)`,
+        ];
   }
 
   /** A point that was tried another way may test less than the planned one. */

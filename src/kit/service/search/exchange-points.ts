@@ -119,7 +119,7 @@ export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
     return eachExchange(use, 'request').flatMap((goal) => {
       const hanging = (ms: number): Goal[] => goalsWith({ hangsFor: `${ms}ms` }, [goal]);
       const isAnswered = inHandlers.includes(goal) && goal.isUnconfirmed !== true;
-      const failing = isAnswered && reset.includes(goal) ? hanging(shortMs) : [];
+      const failing = isAnswered && reset.includes(goal) ? hanging(longMs) : [];
       return [
         goal,
         ...[...new Set(isAnswered ? [longMs] : [shortMs, longMs])].flatMap(hanging),

@@ -74,9 +74,9 @@ export interface FaultPoint {
   readonly exchange?: number;
   /**
    * Of `serverRestart`: a server to which the service is connected, or one that leads its consumer or a
-   * stream while it is connected to another. Default: the leader of its consumer, or else its own.
+   * stream while it is connected to another. `leading`: the leader of its consumer, to which it is moved first. Default: the leader of its consumer, or else its own.
    */
-  readonly server?: 'own' | 'other';
+  readonly server?: 'own' | 'other' | 'leading';
   /**
    * Of `refusePublish`. `noResponders`, the default: that response for 1 s, on that kind of subject.
    * `longNoResponders`: the same for 10 s. `error`: an error of

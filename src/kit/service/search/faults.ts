@@ -266,7 +266,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'The two long ones hold no message back. If the service confirms further messages during a hang, trials end 100 ms after the first, and after the first of the same kind. ' +
       'If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
       'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer. ' +
-      'At up to four exchanges of each kind of message, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 1 s.',
+      'At up to four exchanges of each kind of message, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 5.5 s.',
     shows:
       'The request was withheld, and the connections of the service closed. A pass says how long it hung.',
     finds:
@@ -385,7 +385,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: servedTheService,
     happens:
       'A server crashes and starts again. An idle service loses its own server, ' +
-      'and in another trial the leader of its consumer while it is connected elsewhere.',
+      'and in another trial the leader of its consumer while it is connected elsewhere. ' +
+      'The reader of a durable consumer is also moved to that leader first (`leading server`).',
     shows: 'It led a consumer or a stream, or had a connection of the service.',
     finds: 'A watch stays dead, or a pull request without an expiry is never repeated.',
   }),

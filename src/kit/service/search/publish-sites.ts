@@ -197,6 +197,20 @@ export function unwokenRelays({ services, streams }: Baseline): string[] {
   });
 }
 
+/** The work of a service that gets messages is to finish them, so what else it publishes is not timed. In words. */
+export function untimedRelays({ services, streams }: Baseline): string[] {
+  const readers = services.filter(({ steps }) => inputsIn(steps).length > 0);
+  return readers.flatMap(({ steps }) => {
+    const [ends, isEarly] = [endsAfter(steps), earlyRule(steps)];
+    const apart = steps.filter(
+      (step) => step.kind === 'publish' && !ends.has(step) && !isEarly(step),
+    );
+    return sitesIn(apart, streams).map(
+      ({ where }) => `recoverWithin for a relay or a timer on ${siteText(where)}`,
+    );
+  });
+}
+
 /** Whether the point's publish, and each like it after the start, is for a message that comes again if its handler fails. */
 export function isOnlyForRepeated(
   point: Point,

@@ -7,7 +7,15 @@ import type { FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
 import { absent, placeIn, type Absence, type Goal, type Point, type PointFinder } from './goal.js';
 import { allPathsOf, deliveryKey, endsIn, pathsOf, pathSuffix, portSuffix } from './paths.js';
-import { partsOf, siteText, sitesIn, sourcesIn, type KnownStream, type Site } from './sites.js';
+import {
+  isDurableIn,
+  partsOf,
+  siteText,
+  sitesIn,
+  sourcesIn,
+  type KnownStream,
+  type Site,
+} from './sites.js';
 
 /** Each costs a long outage. */
 const SOURCES_MAX = 3;
@@ -104,11 +112,14 @@ export const onServers: PointFinder = (setting) => {
   const { baseline } = setting;
   const atWork = duringWork('each')(setting);
   if ('cause' in atWork) return atWork;
-  const idle = clientsIn(baseline)
-    .flatMap((service) => idlePoint(service, baseline))
-    .flatMap((point) =>
-      kindsOfServer(baseline).map((kind) => ({ points: [{ ...point, ...kind }] })),
+  const idle = clientsIn(baseline).flatMap((service) => {
+    // What it does at its reconnect then finds no leader.
+    const readsDurable = service.steps.some((step) => isDurableIn(baseline.streams, step));
+    const leading: Point[] = baseline.servers > 1 && readsDurable ? [{ server: 'leading' }] : [];
+    return idlePoint(service, baseline).flatMap((point) =>
+      [...kindsOfServer(baseline), ...leading].map((kind) => ({ points: [{ ...point, ...kind }] })),
     );
+  });
   return [...atWork, ...idle];
 };
 

@@ -661,6 +661,22 @@ onServers('the faults of the search', () => {
       expect([verdict, lines[1]]).toEqual(['violated', expect.stringContaining(LOST)]);
     });
 
+    it('a crash meets a server that leads the consumer and has the connection', ({ expect }) =>
+      withNats(
+        async (context) => {
+          context.nats.arm({
+            fault: 'serverRestart',
+            at: 'idle',
+            nth: 2,
+            hold: 3,
+            server: 'leading',
+          });
+          await testOf({ mistake: '', isPinned: true })(context);
+          expect(context.nats.armed!.proof.text).toMatch(/led worker and it was connected there$/);
+        },
+        { ...searches.onOneServer(), natsOptions: { servers: 3 } },
+      ));
+
     it('a crash meets the leader of a consumer whose inbox ends by itself', ({ expect }) =>
       withNats(async ({ nats }) => {
         const jobs = await nats.stream(JOBS);

@@ -47,7 +47,9 @@ export function servedTheService(
   { point, service }: Injection,
 ): Proof {
   const hasStayed = point.server === 'other' && wasConnected;
+  const hasMissed = point.server === 'leading' && !wasConnected;
   const notTested = [
+    ...(hasMissed ? [`a crash of the server that has both ${service.group} and its consumer`] : []),
     ...(hasOthers ? ["a crash of the leaders of a service's other consumers"] : []),
     ...(hasStayed ? [`a crash of a server to which ${service.group} is not connected`] : []),
   ];
@@ -70,9 +72,14 @@ async function crashAndStart(on: Injection): Promise<Restart> {
   };
   const planned = serverOf(first);
   const { consumerCount } = proxies.observer;
-  if (point.server === 'other') await moveAway(planned, on);
+  const avoided = {
+    own: [],
+    other: [planned],
+    leading: parts.servers.filter((each) => each !== planned),
+  }[point.server ?? 'own'];
+  await moveAway(avoided, on);
   // A watch may have got a new consumer at that reconnect.
-  const lead = point.server === 'other' ? await leadOf(on).catch(() => first) : first;
+  const lead = avoided.length > 0 ? await leadOf(on).catch(() => first) : first;
   const server = lead === null ? planned : serverOf(lead);
   const wasConnected = proxies.connected.includes(server);
   await servers.kill(server, {});
@@ -118,19 +125,23 @@ async function leadOf({ service, step, point, parts, stream }: Injection): Promi
 }
 
 /** A client chooses its server at random. One that loses its connection notices the crash, and so do its siblings. */
-async function moveAway(server: string, { service, services, parts }: Injection): Promise<void> {
+async function moveAway(
+  servers: readonly string[],
+  { service, services, parts }: Injection,
+): Promise<void> {
   const there = [service, ...siblingsOf(service, services)].filter(
-    ({ proxies, knowsAllServers }) => knowsAllServers && proxies.connected.includes(server),
+    ({ proxies, knowsAllServers }) =>
+      knowsAllServers && proxies.connected.some((each) => servers.includes(each)),
   );
   const moves = there.map(async ({ name, proxies }) => {
     const { connections } = proxies;
-    const detail = ` (to move it away from ${server})`;
+    const detail = ` (to move it away from ${listed(servers)})`;
     parts.faults.add({ fault: 'disconnect', on: name, detail }, parts.traffic.lastAcked);
-    const accept = proxies.reject(server);
+    const accepts = servers.map((server) => proxies.reject(server));
     const { process } = proxies.observer;
     const { pulls } = process;
     await poll(FOR_THE_MOVE, () => parts.signal.aborted || proxies.connections >= connections);
-    accept();
+    for (const accept of accepts) accept();
     await poll(FOR_THE_MOVE, () => parts.signal.aborted || proxies.connections >= connections);
     if (pulls > 0) await poll(FOR_A_NEW_PULL, () => parts.signal.aborted || process.pulls > pulls);
     await passes(RESUBSCRIBE_MS, parts.signal);
