@@ -206,6 +206,11 @@ export class Disturbances {
     );
   }
 
+  /** The same for a server that has ended, was frozen or was cut off. A step-down leaves each replica as it is. */
+  mayHaveBeenAway(fromMs: number, untilMs: number): boolean {
+    return this.mayRepeat(fromMs - UNSETTLED_MS.after, untilMs + SEEN_WITHIN_MS);
+  }
+
   /** Whether a fault itself can have been in effect between these times, without what follows it. */
   readonly isStruck = (fromMs: number, untilMs: number): boolean =>
     this.#meetsUpset(fromMs - SEEN_WITHIN_MS, untilMs + SEEN_WITHIN_MS);

@@ -55,7 +55,8 @@ const KNOWN: readonly KnownBug[] = [
     title: 'The followers of a mirror miss what its leader skips',
     isLike: ({ symptom, traits, consumer, text }) =>
       traits === 'mirror, replicated' &&
-      (symptom === 'behind' || (consumer === null && text.endsWith(LEADERLESS))),
+      consumer === null &&
+      (symptom === 'behind' || text.endsWith(LEADERLESS)),
   },
   {
     title: 'A refused compare-and-set is stored',

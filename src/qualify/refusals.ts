@@ -8,7 +8,6 @@ import { DUPLICATE } from './publisher.js';
 import { proven, type Obstacle } from './symptoms.js';
 
 const UNMET_EXPECTATION = /wrong last (sequence|msg ID)|expected stream does not match/;
-const OF_BATCH = /batch/;
 
 /** `doubtful`: its stream does not explain it, but the servers' own state may, such as their storage. */
 type Judgement = 'possible' | 'doubtful' | 'impossible';
@@ -43,7 +42,7 @@ function judge(
   sizes: readonly number[],
 ): Judgement {
   const isOfLoad = message.headers === undefined;
-  if (response === DUPLICATE || (!isOfLoad && OF_BATCH.test(response))) return 'possible';
+  if (response === DUPLICATE || (!isOfLoad && response.includes('batch'))) return 'possible';
   const bytes = bytesOf(message, message.subject) + RECORD_BYTES.file;
   // The message of a workload is also refused for another one of its batch.
   const mostBytes = isOfLoad ? bytes : bytes + RECORD_BYTES_MAX;

@@ -86,3 +86,17 @@ it.each([
     expect(disturbances.isDown(server, from * 1_000, until * 1_000)).toBe(is);
   },
 );
+
+it('a step-down takes no server away, but a kill and a freeze do', () => {
+  const after = (fault: (own: Disturbances) => void): boolean => {
+    const disturbances = new Disturbances();
+    disturbances.upset('fault', 50_000, false);
+    fault(disturbances);
+    return disturbances.mayHaveBeenAway(40_000, 60_000);
+  };
+  expect([
+    after(() => undefined),
+    after((own) => own.exit('n1', 50_000)),
+    after((own) => own.hold('fault', 50_000)),
+  ]).toEqual([false, true, true]);
+});

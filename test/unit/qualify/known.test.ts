@@ -19,6 +19,7 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   ['lost', 'stream, replicated', null, '2.15.3', false],
   ['lost', 'interest stream, scaled', null, '2.15.3', true],
   ['behind', 'mirror, replicated', null, '2.15.3', true],
+  ['behind', 'mirror, replicated', 'c1', '2.15.3', false],
   ['misreported', 'stream, replicated', null, '2.15.2', true],
   ['overwritten', 'stream, replicated', null, '2.9.10', true],
   ['overwritten', 'stream, replicated', null, '2.9.25', false],
