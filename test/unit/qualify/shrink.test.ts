@@ -33,6 +33,7 @@ function runOf(
     id,
     kind: action.kind,
     roles: { M: 'leader' },
+    met: ['M'],
   }));
   const lost = {
     name: 'M',

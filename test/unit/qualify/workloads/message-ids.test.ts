@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Disturbances } from '../../../../src/qualify/disturbances.js';
 import type { Published } from '../../../../src/qualify/ledger.js';
 import { messageIds } from '../../../../src/qualify/workloads/message-ids.js';
 
@@ -32,27 +33,48 @@ it('an id that came twice at once was called a duplicate, and is new when it com
   );
 });
 
-it.each([
-  ['only a server that is down has', { lapses: [{ fromMs: 0, untilMs: 40_000 }] }, ['duplicated']],
-  ['is set later', { fromMs: 35_000 }, ['duplicated']],
-  ['a server has', {}, []],
-])('an id is stored again after a short window that %s', async (_, times, symptoms) => {
+/** An id is stored at 1 s and at 30 s, and the first message is gone. */
+async function symptomsOfRepeat(context: object, removedMs = Infinity): Promise<string[]> {
   const messages = [1_000, 30_000].map((atMs, id) => {
     return { id, seq: id + 1, sentMs: atMs, acknowledgedMs: atMs };
   });
   const client = messageIds.clientOf({
-    periods: () => [
-      { facts: { config: { duplicate_window: 20e9 } }, fromMs: 0, untilMs: 41_000, ...times },
-      { facts: { config: {} }, fromMs: 0, untilMs: Infinity },
-    ],
+    configs: () => [{}],
+    periods: () => [{ facts: { config: {} }, fromMs: 0, untilMs: Infinity }],
     disturbances: { areOn: true },
     prng: { chance: () => true, pick: (_: string, [first]: unknown[]) => first },
     publisher: {
       send: () => ({ message: messages.shift(), duplicateOf: null, failure: null }),
       nextSubject: () => 'a',
     },
+    ...context,
   } as never);
   while (messages.length > 0) await client.load!.step();
-  const seen = { held: new Map(), seqOf: ({ seq }: Published) => seq, removedMs: () => Infinity };
-  expect((await client.audit(seen as never)).map(({ symptom }) => symptom)).toEqual(symptoms);
+  const seen = { held: new Map(), seqOf: ({ seq }: Published) => seq, removedMs: () => removedMs };
+  return (await client.audit(seen as never)).map(({ symptom }) => symptom);
+}
+
+it.each([
+  ['only a server that is down has', { lapses: [{ fromMs: 0, untilMs: 40_000 }] }, ['duplicated']],
+  ['is set later', { fromMs: 35_000 }, ['duplicated']],
+  ['a server has', {}, []],
+])('an id is stored again after a short window that %s', async (_, times, symptoms) => {
+  const periods = () => [
+    { facts: { config: { duplicate_window: 20e9 } }, fromMs: 0, untilMs: 41_000, ...times },
+    { facts: { config: {} }, fromMs: 0, untilMs: Infinity },
+  ];
+  expect(await symptomsOfRepeat({ periods })).toEqual(symptoms);
+});
+
+it.each([
+  ['a step-down', ['duplicated']],
+  ['a kill', []],
+  ['a scaling', []],
+])('the id of a removed message is stored again after %s: %j', async (fault, symptoms) => {
+  const disturbances = Object.assign(new Disturbances(), { areOn: true, overMs: 60_000 });
+  disturbances.upset('fault', 10_000, false);
+  if (fault === 'a kill') disturbances.exit('n1', 10_000);
+  const configs = () =>
+    [3, fault === 'a scaling' ? 1 : 3].map((count) => ({ num_replicas: count }));
+  expect(await symptomsOfRepeat({ disturbances, configs }, 2_000)).toEqual(symptoms);
 });
