@@ -142,7 +142,7 @@ describe('scenario: an origin of the user', () => {
     [
       'a key beside name and messages',
       "export default () => ({ name: 'A', messages: [], rate: 9 });",
-      '"rate" is not a known option',
+      '"rate" is not a known option; write one of name, messages',
     ],
     [
       'timestamp',
