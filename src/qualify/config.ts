@@ -350,6 +350,11 @@ export function refusingLimits(config: Json): ReadonlyMap<string, Json> {
   return limits;
 }
 
+/** Whether these configurations of one stream differ in their number of replicas. */
+export function isScaled(configs: readonly Json[]): boolean {
+  return new Set(configs.map(replicasOf)).size > 1;
+}
+
 /** Infinite: it has none. */
 export function limitOf(config: Json, key: string): number {
   return Math.max(0, numberOf(config[key])) || Infinity;

@@ -22,8 +22,8 @@ import {
   hasSources,
   inputsOf,
   isQueue,
+  isScaled,
   refusingLimits,
-  replicasOf,
   retentionOf,
   selectionOf,
 } from './config.js';
@@ -280,8 +280,7 @@ export class TestedStream {
   /** The features by which findings are grouped: `mirror, 1 replica, max_msg_size`. */
   get traits(): string {
     const { configs, fewestReplicas } = this.revisions;
-    const isScaled = new Set(configs.map(replicasOf)).size > 1;
-    const size = isScaled ? 'scaled' : fewestReplicas === 1 ? '1 replica' : 'replicated';
+    const size = isScaled(configs) ? 'scaled' : fewestReplicas === 1 ? '1 replica' : 'replicated';
     const markers = this.hasMarkers ? ', delete markers' : '';
     if (this.origin === null)
       return `${KINDS[retentionOf(this.config)] ?? 'stream'}, ${size}${markers}`;

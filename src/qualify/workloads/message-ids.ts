@@ -7,7 +7,7 @@ import { maxOf, minOf, spread } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.js';
-import { replicasOf } from '../config.js';
+import { isScaled } from '../config.js';
 import { EXPIRY_GRACE_MS, type LimitPeriod } from '../limits.js';
 import type { Published } from '../ledger.js';
 import type { Sent } from '../publisher.js';
@@ -201,11 +201,10 @@ class MessageIds implements Client {
     const { disturbances } = this.#context;
     const arrivedMs = later.acknowledgedMs ?? disturbances.passedUntilMs(later.sentMs);
     // A replica that starts or catches up learns the ids from the messages that are left.
-    const isScaled = new Set(this.#context.configs().map(replicasOf)).size > 1;
     const mayForget =
       sentMs <= disturbances.overMs &&
       disturbances.mayHaveRecovered(sentMs, arrivedMs) &&
-      (isScaled || disturbances.mayHaveBeenAway(sentMs, arrivedMs));
+      (isScaled(this.#context.configs()) || disturbances.mayHaveBeenAway(sentMs, arrivedMs));
     return !mayForget && arrivedMs < this.#knownUntilMs(sentMs);
   }
 
