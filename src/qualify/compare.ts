@@ -5,6 +5,7 @@ import type { ServerSetup } from '../testbed/testbed.js';
 import { emptyCell, type Cell, type CellRun, type CellRunner, type Planned } from './cells.js';
 import { survivesRestart } from './config.js';
 import { subjectOf, type Finding } from './findings.js';
+import { seedsToRepeat, steadyIncidents, type SteadyIncident } from './incidents.js';
 import { planExplicit, type StreamsPlan } from './plan.js';
 import type { StreamsRun } from './run.js';
 import type { StreamFault } from './schema.js';
@@ -21,6 +22,8 @@ import type { Rules } from './significance.js';
 
 export type RowResult = Assessment['result'] | 'fails' | 'holds';
 
+export const AGAINST: readonly RowResult[] = ['worse', 'fails'];
+
 export interface Row {
   readonly name: string;
   /**
@@ -28,7 +31,7 @@ export interface Row {
    * each upgrade, and that way.
    */
   readonly cells: readonly [Cell, Cell];
-  /** False: the first cell runs only if the second has failed. */
+  /** False: the first cell runs only if the second has failed, or has a steady incident. */
   readonly runsBoth: boolean;
   /** To the new version, or back to the old one. */
   readonly way?: 'upgrade' | 'rollback';
@@ -36,6 +39,15 @@ export interface Row {
 }
 
 type PairedRun = CellRun & Pick<Outcome, 'isPartial'>;
+
+interface RowAssessment extends Omit<Assessment, 'result'> {
+  readonly result: RowResult;
+  /** Those that alone keep the row from passing. */
+  readonly incidents: readonly SteadyIncident[];
+}
+
+/** With the number of seeds that each row begins with. */
+type RowRules = Omit<Rules, 'apart'> & { readonly runs: number };
 
 export interface ComparedScenario extends Pick<Row, 'name' | 'planOf' | 'runsBoth'> {
   /** Its streams also go through a rolling upgrade. */
@@ -112,9 +124,9 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
         signal,
       );
       const failed = next.runs.map(outcomeOf).filter(hasFailed);
-      if (failed.length === 0) return;
-      // These pairs are needed in any case, so they do not wait for the first ones.
-      const length = Math.min(maxRuns, PAIRS_AFTER_FAILURE);
+      if (failed.length === 0 && assessRow(row, rules).incidents.length === 0) return;
+      // After a failure these pairs are needed in any case, so they do not wait for the first ones.
+      const length = failed.length === 0 ? 0 : Math.min(maxRuns, PAIRS_AFTER_FAILURE);
       const more = Array.from({ length }, (_, at) => failed[at % failed.length]!.seed);
       await runner.add([...seeds.map((seed) => runOf(old, seed)), ...more.flatMap(pairOf)], signal);
       seeds = assessRow(row, rules).more;
@@ -129,11 +141,17 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
   refused.signal.throwIfAborted();
 }
 
-/** @param rules  with the number of seeds that each row begins with */
-export function assessRow(
-  row: Row,
-  rules: Omit<Rules, 'apart'> & { readonly runs: number },
-): Omit<Assessment, 'result'> & { readonly result: RowResult } {
+export function assessRow(row: Row, rules: RowRules): RowAssessment {
+  const assessment = assessSymptoms(row, rules);
+  const passes = ![...AGAINST, 'undecided'].includes(assessment.result);
+  const incidents = passes ? steadyIncidents(row.cells) : [];
+  if (incidents.length === 0) return { ...assessment, incidents };
+  const pairs = row.cells[1].runs.length - (row.runsBoth ? 0 : rules.runs);
+  const more = seedsToRepeat(incidents, pairs, rules.maxRuns);
+  return { result: 'undecided', suspect: null, more, incidents };
+}
+
+function assessSymptoms(row: Row, rules: RowRules): Omit<RowAssessment, 'incidents'> {
   const { cells, way, runsBoth } = row;
   const outcomes = cells[1].runs.map(outcomeOf);
   if (!runsBoth && !outcomes.some(hasFailed)) {

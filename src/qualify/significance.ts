@@ -24,8 +24,8 @@ const BETS = [
 /** A row with a failure gets this many pairs. They are the fewest that can be significant. */
 export const PAIRS_AFTER_FAILURE = 5;
 /** From this many pairs on, a row passes if the new version was no more often worse than better. */
-const PAIRS_TO_LEVEL = 10;
-const PAIRS_AT_ONCE = 2;
+export const PAIRS_TO_LEVEL = 10;
+export const PAIRS_AT_ONCE = 2;
 /** A seed prevents a pass while the new version is worse in more than one of this many pairs. */
 const PAIRS_PER_WORSE = 9;
 

@@ -141,19 +141,23 @@ export const SKIPPABLE = {
   lastValues: 'the last values of the load',
   removalsWithinLimits: 'the removals within the limits',
 } as const;
+/** The topics that a comparison counts, each with what has happened. */
+export const INCIDENTS: ReadonlyMap<string, string> = new Map([
+  [CALM_WORK, 'work failed, paused or fell behind without a fault'],
+  [OLD_CONNECTIONS, 'a connection broke while its server was running'],
+  [PERMANENT_ERRORS, 'a publish got a permanent error that no limit explains'],
+  [UNCONFIRMED, 'one reading showed a difference'],
+  [MIXED_WORK, 'work failed, fell behind or was not tried between two upgrades'],
+  [OUTAGES.failing, 'work failed, paused or fell behind in an outage'],
+]);
 /** What went wrong in a run, or can have, with an excuse. No other run makes up for that. */
 const EXCUSED = [
+  ...INCIDENTS.keys(),
   OVERTAKEN,
   SKIPPED,
   REPEATED,
   EARLY_LOSS,
-  CALM_WORK,
   SLOW_FAULT,
-  OLD_CONNECTIONS,
-  PERMANENT_ERRORS,
-  UNCONFIRMED,
-  MIXED_WORK,
-  OUTAGES.failing,
   SKIPPABLE.writes,
   SKIPPABLE.expiry,
   SKIPPABLE.contentWithinLimits,

@@ -1,12 +1,15 @@
 /** A comparison of two versions as data, for a terminal and as a JUnit report. */
-import { maxOf, sumOf } from '../../base/collections.js';
+import { getOrInsert, maxOf, sumOf } from '../../base/collections.js';
 import { changeLines, type ConfigChanges } from '../../base/config-changes.js';
 import { counted, duration, grouped, printed, section, table } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { untestedLines } from '../../report/untested.js';
 import type { Cell } from '../cells.js';
-import { assessRow, outcomeOf, pairsOf, type Row, type RowResult } from '../compare.js';
+import { AGAINST, assessRow, outcomeOf, pairsOf, type Row, type RowResult } from '../compare.js';
+import { hasIncident, type SteadyIncident } from '../incidents.js';
 import {
+  INCIDENTS,
+  namesText,
   notTestedOf,
   skippedTexts,
   untestedByAll,
@@ -36,7 +39,7 @@ export interface RowSummary extends Pick<Row, 'way'> {
   /** What speaks against the new version, or why the row is undecided. */
   readonly reasons: readonly string[];
   readonly cells: readonly CellSummary[];
-  /** For a `way` that failed: the runs in which the old version restarts in place of each upgrade. */
+  /** For a `way` that failed or had a steady incident: the runs in which the old version restarts in place of each upgrade. */
   readonly restarts?: CellSummary;
 }
 
@@ -55,15 +58,13 @@ export interface Comparison extends NotTested {
   readonly elapsedMs: number;
 }
 
-const AGAINST: readonly RowResult[] = ['worse', 'fails'];
-
 export function comparisonOf(
   rows: readonly Row[],
   about: Pick<Comparison, 'old' | 'new' | 'config' | 'runs' | 'maxRuns' | 'seed' | 'elapsedMs'>,
 ): Comparison {
   const summaries = rows.map((row): RowSummary => {
     const { name, way } = row;
-    const { result, suspect } = assessRow(row, { ...about, rows: rows.length });
+    const { result, suspect, incidents } = assessRow(row, { ...about, rows: rows.length });
     const [old, next] = [cellSummary(row.cells[0]), cellSummary(row.cells[1])];
     const pairs = pairsOf(row);
     const gaps = [...row.cells.flatMap(({ runs }) => runs), ...pairs.flat()].flatMap(
@@ -82,6 +83,7 @@ export function comparisonOf(
     const uncompared = `in ${counted(partial, 'pair')}, a symptom had nothing to be compared with`;
     const reasons = [
       ...differences,
+      ...incidentTexts(incidents, row, against),
       ...new Set(gaps),
       ...(partial > 0 && gaps.length === 0 ? [uncompared] : []),
     ];
@@ -126,6 +128,20 @@ function largerOf(cell: CellSummary, other: CellSummary): string[] {
       totalOf(cell, each) > totalOf(other, each)
     );
   });
+}
+
+/** Streams with the same rates share a text. */
+function incidentTexts(incidents: readonly SteadyIncident[], row: Row, against: string): string[] {
+  const streamsOf = new Map<string, string[]>();
+  for (const incident of incidents) {
+    const [old, next] = row.cells.map(({ runs }) => {
+      const { length } = runs.filter((run) => hasIncident(run, incident));
+      return `in ${length} of ${counted(runs.length, 'run')}`;
+    });
+    const text = `${INCIDENTS.get(incident.topic)!} ${next!}; ${against} ${old!}`;
+    getOrInsert(streamsOf, text, () => []).push(incident.stream);
+  }
+  return Array.from(streamsOf, ([text, streams]) => `on ${namesText(streams)} ${text}`);
 }
 
 /** `in 2 of 5 runs (amount up to 60, seed 3)`. */

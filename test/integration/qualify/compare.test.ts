@@ -18,10 +18,18 @@ import { comparisonPage } from '../../../src/qualify/report/pages.js';
 import { gapOf, type StreamsSummary } from '../../../src/qualify/run.js';
 import { assess, type Outcome, type Pair } from '../../../src/qualify/significance.js';
 import { UNJUDGED } from '../../../src/qualify/stream-result.js';
-import { MIXED_WORK } from '../../../src/qualify/untested.js';
+import {
+  CALM_WORK,
+  INCIDENTS,
+  MIXED_WORK,
+  OLD_CONNECTIONS,
+} from '../../../src/qualify/untested.js';
 
-/** The amounts of one run by symptom, or the reason why it decided nothing. */
-type Version = (prng: Prng, seed: number) => Partial<Record<Finding['symptom'], number>> | string;
+/** The amounts of one run by symptom and the topics that it names, or the reason why it decided nothing. */
+type Version = (
+  prng: Prng,
+  seed: number,
+) => (Partial<Record<Finding['symptom'], number>> & { readonly names?: string[] }) | string;
 
 interface Setup {
   readonly old: Version;
@@ -47,10 +55,11 @@ const loses =
     prng.chance('loses', percent, 100) ? { lost: amount } : {};
 
 function runOf(outcome: ReturnType<Version>, seed: number): CellRun {
-  const untested = new Map([['A', ['consumers']]]);
+  const { names = [], ...amounts } = typeof outcome === 'string' ? {} : outcome;
+  const untested = new Map([['A', ['consumers', ...names]]]);
   if (typeof outcome === 'string')
     return { seed, findings: [], gap: outcome, decided: [], untested };
-  const findings = Object.entries(outcome).map(([symptom, amount]) => {
+  const findings = Object.entries(amounts).map(([symptom, amount]) => {
     return { symptom, amount, stream: 'A', consumer: null, text: symptom } as Finding;
   });
   return { seed, findings, gap: null, decided: ['A'], untested };
@@ -337,6 +346,79 @@ function onlyOnce(first: ReturnType<Version>, later: ReturnType<Version> = {}): 
   let runs = 0;
   return () => (runs++ === 0 ? first : later);
 }
+
+describe('an incident', () => {
+  const names =
+    (percent: number, ...topics: string[]): Version =>
+    (prng) => ({ names: topics.filter(() => prng.chance('incident', percent, 100)) });
+  const drops = names(100, OLD_CONNECTIONS);
+
+  it.each([...INCIDENTS])('of the new version alone prevents a pass: %s', async (topic, what) => {
+    const { result, rows } = await simulate({ old: healthy, next: names(100, topic) });
+    const reasons = [`on A ${what} in 10 of 10 runs; on old in 0 of 10 runs`];
+    expect([result, rows]).toMatchObject(['inconclusive', [{ result: 'undecided', reasons }]]);
+  });
+
+  it.each<[string, Setup, string[], number[]]>([
+    ['of both versions costs no run', { old: drops, next: drops }, ['holds on both'], [6]],
+    ['of the old version is no matter', { old: drops, next: healthy }, ['holds on both'], [6]],
+    ['lets the old version run', { old: drops, next: drops, runsBoth: false }, ['holds'], [6]],
+    [
+      'is compared in pairs where the old version had not run',
+      { old: healthy, next: drops, runsBoth: false },
+      ['undecided'],
+      [26],
+    ],
+    [
+      'of the upgrade is compared with restarts',
+      { old: healthy, next: healthy, mixed: drops },
+      ['holds on both', 'undecided', 'undecided'],
+      [6, 26, 26],
+    ],
+    [
+      'is not compared with a stream that failed',
+      { old: () => ({ stuck: 1 }), next: drops },
+      ['better'],
+      [10],
+    ],
+    [
+      'does not soften a regression',
+      { old: healthy, next: () => ({ lost: 1, names: [CALM_WORK] }) },
+      ['worse'],
+      [10],
+    ],
+    [
+      'prevents nothing if it came once',
+      { old: healthy, next: drops, runs: 1 },
+      ['holds on both'],
+      [2],
+    ],
+    [
+      'is none if a fault explains it',
+      { old: healthy, next: names(100, 'redeliveries') },
+      ['holds on both'],
+      [6],
+    ],
+  ])('%s', async (_, setup, results, runs) => {
+    const comparison = await simulate(setup);
+    expect(comparison.rows.map(({ result }) => result)).toEqual(results);
+    expect(runsOf(comparison)).toEqual(runs);
+  });
+
+  it.each([10, 33, 50, 90])('in %i in 100 runs of both rarely prevents a pass', async (rate) => {
+    const version = names(rate, ...INCIDENTS.keys());
+    for (const runsBoth of [true, false]) {
+      const shares = await sharesOf({ old: version, next: version, runsBoth }, 500);
+      expect(shares.worse).toBe(0);
+      expect(shares.inconclusive).toBeLessThanOrEqual(0.05);
+    }
+  });
+
+  it('that goes from one run in ten to all mostly does', async () => {
+    const shares = await sharesOf({ old: names(10, CALM_WORK), next: names(100, CALM_WORK) }, 300);
+    expect(shares.inconclusive).toBeGreaterThan(0.9);
+  });
+});
 
 describe('the upgrade and the rollback', () => {
   it.each<[string, Version, Version, string, number]>([
