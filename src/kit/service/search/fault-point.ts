@@ -154,7 +154,7 @@ export interface ArmOptions {
    * that could hide a bug, as when the wait outlasts a duplicate window on which a service relies.
    */
   readonly redelivery?: 'early' | 'ackWait';
-  /** The length of a partition. Default: 15s to 45s, until the client has tried 12 times to connect. Several connections get 45s. */
+  /** The length of a partition. Default: 15s to 45s, until the client has tried 12 times to connect. Several connections get 45s, and so do the trials for a standby. */
   readonly partitionFor?: string;
   /** How long `dependencyOutage` lasts. In a search, a handler's request hangs for longer. Default 5s. */
   readonly outageFor?: string;

@@ -1,6 +1,7 @@
 /** The search on instances that share a consumer, while only one of them takes the test's requests. */
 import { deepStrictEqual } from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, describe, it } from 'vitest';
 import { withNats, type NatsFixture, type SearchedTest } from '../../../../src/index.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -40,6 +41,23 @@ function testOf(front: (typeof FRONTS)[number]): SearchedTest {
 
 onServers('the search on instances with different roles', () => {
   describe.concurrent('side by side', () => {
+    it.for([
+      [30, 'a\na\n'],
+      [3_600, 'a\n'],
+    ] as const)(
+      'its partition shows whether a standby that waits for %i s takes over',
+      ([seconds, books], { expect }) =>
+        withNats(async ({ nats }) => {
+          nats.arm({ fault: 'partition', at: 'ready', nth: 2, together: true });
+          const env = { BOOKS: nats.dir, PATIENCE_MS: 1_000 * seconds };
+          for (let count = 0; count < 2; count++)
+            await nats.service(['node', 'standby.mjs'], { ...IN_FIXTURES, env });
+          await nats.request('add', 'a');
+          await nats.settled();
+          expect(readFileSync(join(nats.dir, 'books'), 'utf8')).toBe(books);
+        }, searches.onOneServer()),
+    );
+
     it.for(FRONTS)('correct ones pass if only one has %s', async (front, { expect }) => {
       const { verdict, lines, notTested } = await searches.search(testOf(front), {
         only: ['killAfterAck', 'loseAck'],

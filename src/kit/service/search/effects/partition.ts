@@ -168,12 +168,15 @@ export function mayStillGiveUp(connections: number, attempts: number): boolean {
  * With `amidMessages` the test's messages then pass, until one reaches the service. Returns those that did; null: none was to.
  */
 async function outlastClient(
-  { service, point, gate, options, parts: { signal, traffic } }: Injection,
+  { service, services, point, gate, options, parts: { signal, traffic } }: Injection,
   attempts: () => number,
   connections: number,
 ): Promise<Step[] | null> {
   const thirdMs = parsePositiveDuration('partitionFor', options.partitionFor ?? SHORTEST) / 3;
   const untilMs = Date.now() + (options.partitionFor === undefined ? LONGEST_MS : 0);
+  // A standby takes over after a time of its own, which no attempt to connect shows.
+  const mayTakeOver = point.together === true && siblingsOf(service, services).length === 0;
+  const mayStillChange = (): boolean => mayTakeOver || mayStillGiveUp(connections, attempts());
   const heal = await service.partition();
   await passes(thirdMs, signal);
   const accept = service.proxies.reject();
@@ -183,7 +186,7 @@ async function outlastClient(
     inputsIn(traffic.steps.slice(earlier)).filter((step) => step.service === service.name);
   const shortestMs = Date.now() + 2 * thirdMs;
   const goesOn = (): boolean =>
-    Date.now() < shortestMs || (mayStillGiveUp(connections, attempts()) && Date.now() < untilMs);
+    Date.now() < shortestMs || (mayStillChange() && Date.now() < untilMs);
   do if (isAmid && received().length === 0) gate.letOneThrough();
   while ((await passes(NEXT_MESSAGE_MS, signal)) && goesOn());
   const requests = received();
