@@ -44,7 +44,10 @@ const COLUMNS: readonly Column[] = [
 ];
 
 export function faultList(view: View): HTMLElement {
-  const faults = view.report.faults.toSorted((one, other) => one.fromMs - other.fromMs);
+  const hasNoTime = ({ state }: FaultBand): number => Number(state !== 'installed');
+  const faults = view.report.faults.toSorted(
+    (one, other) => hasNoTime(one) - hasNoTime(other) || one.fromMs - other.fromMs,
+  );
   if (faults.length === 0) return el('p', {}, 'The run had no faults.');
   const columns = COLUMNS.filter(({ has }) => has === undefined || faults.some(has));
   const head = el('tr', {}, ...columns.map((column) => el('th', { scope: 'col' }, column.head)));

@@ -86,6 +86,20 @@ describe.skipIf(findChromium() === null)('page: in a browser', () => {
     expect(await narrow.jsonValue()).toBe(true);
   });
 
+  it('the table lists the faults by their time, and then those without one', async () => {
+    const report = reportOf(LOST);
+    const faults = [
+      { id: 'never', state: 'uncovered', fromMs: 0 },
+      { id: 'late', state: 'installed', fromMs: 2_000 },
+      { id: 'early', state: 'installed', fromMs: 1_000 },
+    ].map((each) => ({ ...report.faults[0]!, ...each }));
+    writeFileSync(file, renderPage({ ...report, faults }));
+    await page.reload();
+    const rows = await page.locator('[data-listed]').all();
+    const ids = await Promise.all(rows.map((row) => row.getAttribute('data-listed')));
+    expect(ids).toEqual(['early', 'late', 'never']);
+  });
+
   it.each([
     { width: 1_280, height: 720 },
     { width: 500, height: 720 },
