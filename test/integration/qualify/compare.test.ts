@@ -361,7 +361,12 @@ describe('an incident', () => {
 
   it.each<[string, Setup, string[], number[]]>([
     ['of both versions costs no run', { old: drops, next: drops }, ['holds on both'], [6]],
-    ['of the old version is no matter', { old: drops, next: healthy }, ['holds on both'], [6]],
+    [
+      'of the old version alone prevents nothing',
+      { old: drops, next: healthy },
+      ['holds on both'],
+      [6],
+    ],
     ['lets the old version run', { old: drops, next: drops, runsBoth: false }, ['holds'], [6]],
     [
       'is compared in pairs where the old version had not run',
@@ -394,7 +399,7 @@ describe('an incident', () => {
       [2],
     ],
     [
-      'is none if a fault explains it',
+      'does not include a redelivery that a fault explains',
       { old: healthy, next: names(100, 'redeliveries') },
       ['holds on both'],
       [6],
