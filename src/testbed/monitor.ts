@@ -65,11 +65,12 @@ export class ClusterMonitor {
     return timesMs.length === silent.length ? minOf(timesMs) : null;
   }
 
-  /** @param onPoll  called after each round */
+  /** @param onPoll  called after each round, and never after the signal */
   async run(signal: AbortSignal, onPoll: () => void): Promise<void> {
     void this.#measureLateness(signal);
     do {
       await this.refresh();
+      if (signal.aborted) return;
       onPoll();
     } while (await passes(POLL_MS, signal));
   }

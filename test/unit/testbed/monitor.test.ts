@@ -1,5 +1,5 @@
 /** What the monitor remembers of the servers' reports. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { NatsServer } from '../../../src/nats/servers/server.js';
 import { ClusterMonitor, POLL_MS } from '../../../src/testbed/monitor.js';
 
@@ -32,6 +32,15 @@ it('counts the time for which this thread is held up during a poll', async () =>
   void monitor.run(over.signal, () => polls++ === 0 && Atomics.wait(cell, 0, 0, POLL_MS + 300));
   await expect.poll(() => polls).toBeGreaterThan(1);
   expect(monitor.lateMs).toBeGreaterThan(250);
+});
+
+it('reports no poll that ends after the run', async () => {
+  const over = new AbortController();
+  const onPoll = vi.fn<() => void>();
+  const running = new ClusterMonitor([serverWith('n1', {})]).run(over.signal, onPoll);
+  over.abort();
+  await running;
+  expect(onPoll).not.toHaveBeenCalled();
 });
 
 it('counts an erased server only for the streams that it held', async () => {
