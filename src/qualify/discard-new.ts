@@ -2,7 +2,7 @@
  * Whether a stream with `discard: new` has refused too soon or too late during the run. Acknowledgements
  * and `max_age` remove the evidence before a reading, so the reports of its replicas decide.
  */
-import { getOrInsert, maxOf, minOf } from '../base/collections.js';
+import { groupBy, maxOf, minOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
 import { FULL_REFUSAL, limitOf, mayRefuse } from './config.js';
 import type { Disturbances } from './disturbances.js';
@@ -121,8 +121,7 @@ function subjectCountsIn(
   history: History,
 ): (refused: Published, report: Sighting) => number {
   const { subjectOf, disturbances } = history;
-  const bySubject = new Map<string | null, Published[]>();
-  for (const each of messages) getOrInsert(bySubject, subjectOf(each), () => []).push(each);
+  const bySubject = groupBy(messages, subjectOf);
   const upTo = prefixesOf(messages);
   const counters = new Map(
     Array.from(bySubject, ([subject, own]) => {

@@ -3,7 +3,7 @@
  * checkers read nothing else, so a history can come from a recorder, from a file, or from a program
  * in another language.
  */
-import { getOrInsert } from '../../base/collections.js';
+import { groupBy } from '../../base/collections.js';
 import { LockstepError, ruleError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { refusal } from '../../io/usage-errors.js';
@@ -80,8 +80,7 @@ export function callsOf(name: ObjectName, history: History): Calls {
   const { operations, refused = NONE_REFUSED } =
     'operations' in history ? history : { operations: history };
   const all = Array.from(operations, (operation, at) => checkedCall(name, operation, at));
-  const byKey = new Map<string, Call[]>();
-  for (const call of all) getOrInsert(byKey, call.operation.key, () => []).push(call);
+  const byKey = groupBy(all, ({ operation }) => operation.key);
   return { all, byKey, refused };
 }
 

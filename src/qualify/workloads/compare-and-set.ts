@@ -3,7 +3,7 @@
  * writes only if that is still the latest. A revision has one winner, and a write that is refused
  * is not stored. Reads may be stale.
  */
-import { countsBy, getOrInsert } from '../../base/collections.js';
+import { countsBy, groupBy } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { subjectOf } from '../../nats/jetstream/batches.js';
@@ -149,8 +149,7 @@ class CompareAndSet implements Client {
   /** A key that has expired or was purged may be created again. */
   #overwritten(stored: readonly StoredWrite[], { expiredMs }: Seen): [StoredWrite, StoredWrite][] {
     const { passedUntilMs } = this.#context.disturbances;
-    const byKey = new Map<string, StoredWrite[]>();
-    for (const write of stored) getOrInsert(byKey, write.message.subject, () => []).push(write);
+    const byKey = groupBy(stored, ({ message }) => message.subject);
     return [...byKey.values()].flatMap((writes) =>
       writes.slice(1).flatMap((write, at): [StoredWrite, StoredWrite][] => {
         const [before, { expected, message }] = [writes[at]!, write];

@@ -3,7 +3,7 @@
  * servers confirm as removed stays so on every replica, and nothing else goes. An unanswered
  * request may have happened or not, but alike on every replica.
  */
-import { getOrInsert } from '../../base/collections.js';
+import { groupBy } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
@@ -232,9 +232,7 @@ class Deletes implements Client {
     const oldest = upTo(Math.min(this.#oldestDeleted, this.#oldestPurged));
     if (oldest.length > PURGED_AT_END) this.#spared ??= subjectOf(oldest[0]!);
     await this.#purgeFirst(oldest, known[0]!, null);
-    const bySubject = new Map<string | null, Published[]>();
-    for (const each of upTo(this.#oldestDeleted))
-      getOrInsert(bySubject, subjectOf(each), () => []).push(each);
+    const bySubject = groupBy(upTo(this.#oldestDeleted), subjectOf);
     const busy = [...bySubject.values()].filter(({ length }) => length > PURGED_AT_END);
     const others = busy.filter(([first]) => subjectOf(first!) !== this.#spared);
     const turns = others.length > 0 ? others : busy;

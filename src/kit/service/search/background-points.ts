@@ -1,9 +1,8 @@
 /** The points at the exchanges that no typical message needs, from the trial without pacing. */
-import { pushAll } from '../../../base/collections.js';
+import { groupBy, pushAll } from '../../../base/collections.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { fits, indexesOf, withWording, type Shape } from './exchange-shapes.js';
 import type { Goal, Point } from './goal.js';
-import { groupBy } from './sites.js';
 
 /** How many exchanges of a long test are looked at. */
 const SAMPLE = 5_000;

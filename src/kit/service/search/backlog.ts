@@ -1,4 +1,5 @@
 /** A fault can harm the messages that wait in a service behind the one in work, or that it handles beside that. Those that a trial holds back never get there. */
+import { groupBy } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
@@ -7,7 +8,6 @@ import { goalsWith, type Goal } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
-import { groupBy } from './sites.js';
 
 /** For each backlog and overlap that no goal of the fault meets: the first goal that would meet it without a hold. */
 export function backlogGoals(

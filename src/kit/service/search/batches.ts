@@ -1,5 +1,5 @@
 /** Recognises the messages that a service has finished together. A full batch and one that a timer ends may meet other code. */
-import { maxOf } from '../../../base/collections.js';
+import { groupBy, maxOf } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
@@ -8,7 +8,6 @@ import { QUICK_MS } from './goal.js';
 import { inputAt } from './holds.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
-import { groupBy } from './sites.js';
 
 /** The messages of a batch end closer together than this part of the silence before it. In a queue they do not. */
 const TOGETHER = 1 / 2;

@@ -1,4 +1,5 @@
 /** What a search has taken for one thing, though a service may treat it as several. */
+import { groupBy } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { counted, duration, listed } from '../../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/descriptions.js';
@@ -6,7 +7,7 @@ import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { givenUpIn } from './downstream.js';
 import { furtherReplies, pathsOf, portSuffix } from './paths.js';
-import { causeRule, groupBy, siteOf, siteText, sitesIn, type Site } from './sites.js';
+import { causeRule, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** It stands for the limits that all searches share, which the manual lists. */
 export const ANYTHING_ELSE =

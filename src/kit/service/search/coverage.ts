@@ -1,5 +1,5 @@
 /** What the trials of a search have proved, what they had to prove, and what they left untested. */
-import { getOrInsert, maxOf } from '../../../base/collections.js';
+import { getOrInsert, groupBy, maxOf } from '../../../base/collections.js';
 import { decideOn, type Decision } from '../../../base/decision.js';
 import { plain } from '../../../base/one-line.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
@@ -40,7 +40,7 @@ import { relaysLeftOut } from './relay-points.js';
 import type { OmittedFault, Trial } from './report.js';
 import { requestsLeftOut } from './request-points.js';
 import { shutdownsLeftOut } from './shutdown-points.js';
-import { groupBy, siteText } from './sites.js';
+import { siteText } from './sites.js';
 import { teamSituation } from './team-points.js';
 import type { TrialRun } from './trial.js';
 import { sourcesLeftOut } from './work-points.js';

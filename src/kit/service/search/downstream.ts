@@ -1,10 +1,9 @@
 /** The messages that a later service of a pipeline gives up. Nobody misses those, so faults have to meet others. */
-import { minOf } from '../../../base/collections.js';
+import { groupBy, minOf } from '../../../base/collections.js';
 import { messageKey, sourceKey } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
 import { isTurnedDown } from './paths.js';
 import { endsAfter } from './publish-sites.js';
-import { groupBy } from './sites.js';
 
 /** The terms, and the naks of messages that never came to another end. */
 export function givenUpIn(steps: readonly Step[]): Step[] {

@@ -2,10 +2,11 @@
  * A test often sends a message twice. The service does nothing for the second one, unless a fault has
  * lost the first. So a fault at either says nothing about the other messages.
  */
+import { groupBy } from '../../../base/collections.js';
 import { attemptKey } from '../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import { isTurnedDown } from './paths.js';
-import { groupBy, siteText, sitesIn, type KnownStream, type Source } from './sites.js';
+import { siteText, sitesIn, type KnownStream, type Source } from './sites.js';
 
 /** One for a point, and one to follow it. */
 const SINGLES_MIN = 2;

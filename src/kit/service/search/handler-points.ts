@@ -1,5 +1,5 @@
 /** The points at moments within a handler. */
-import { maxOf, minOf } from '../../../base/collections.js';
+import { groupBy, maxOf, minOf } from '../../../base/collections.js';
 import type { Prng } from '../../../base/prng.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { HTTP, inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
@@ -15,7 +15,7 @@ import {
   type PointFinder,
 } from './goal.js';
 import { deliveryKey, pathsOf, type Path } from './paths.js';
-import { groupBy, placeOf, sitesIn, withoutIds, type Site } from './sites.js';
+import { placeOf, sitesIn, withoutIds, type Site } from './sites.js';
 import { noWork, workPoint } from './work-points.js';
 
 /** The delays of the points in a handler that takes this long. Each list is one goal. */

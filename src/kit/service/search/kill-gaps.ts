@@ -1,11 +1,10 @@
 /** Two writes of a handler can both lie between two of its random kills. A pass says how far apart those were. */
-import { maxOf } from '../../../base/collections.js';
+import { groupBy, maxOf } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import type { Goal } from './goal.js';
 import type { Trial } from './report.js';
-import { groupBy } from './sites.js';
 
 export function killGaps(
   results: readonly { readonly trial: Trial; readonly goal: Goal | null }[],

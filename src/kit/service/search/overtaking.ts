@@ -1,10 +1,11 @@
 /** A redelivery can undo the message that followed it, as "created" does after "deleted". */
+import { groupBy } from '../../../base/collections.js';
 import type { Baseline } from './baseline.js';
 import type { ServiceFault } from './fault-point.js';
 import type { Goal } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { numbersOf } from './sends.js';
-import { causeRule, groupBy } from './sites.js';
+import { causeRule } from './sites.js';
 
 /** A service that skips what it has done shows that only if the fault comes before the effect, as these can. */
 const BEFORE_THE_EFFECT: readonly ServiceFault[] = [

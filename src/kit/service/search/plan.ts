@@ -1,4 +1,5 @@
 /** The trials of a search: their points and their order. */
+import { groupBy } from '../../../base/collections.js';
 import { createPrng } from '../../../base/prng.js';
 import { backlogGoals } from './backlog.js';
 import type { Baseline } from './baseline.js';
@@ -11,7 +12,6 @@ import { overtakenGoals } from './overtaking.js';
 import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { responseOf } from './responses.js';
-import { groupBy } from './sites.js';
 import { connectedGoals, hasSiblings, isForTeam, standbyGoals, teamGoals } from './team-points.js';
 
 export interface PlannedTrial {

@@ -1,11 +1,10 @@
 /** The text of a search in which the test threw no error: a pass, or why it is none. */
-import { getOrInsert } from '../../../base/collections.js';
+import { getOrInsert, groupBy } from '../../../base/collections.js';
 import { counted, duration, printable, table } from '../../../base/text.js';
 import type { Coverage } from './coverage.js';
 import type { Miss } from './injection.js';
 import { labelAmong, pointKey, pointText } from './point-text.js';
 import type { OmittedFault, Trial } from './report.js';
-import { groupBy } from './sites.js';
 
 const SLOW_RECOVERY_MS = 10_000;
 

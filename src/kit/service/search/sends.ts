@@ -1,7 +1,6 @@
 /** Finds the test's messages among those that its services have received. */
-import { getOrInsert } from '../../../base/collections.js';
+import { getOrInsert, groupBy } from '../../../base/collections.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
-import { groupBy } from './sites.js';
 
 /**
  * Returns the number of the test's message to which a step belongs, from 1. Undefined: the test has

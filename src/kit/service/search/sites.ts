@@ -2,7 +2,7 @@
  * Sorts the frames of a service by the code that probably handles them. A fault at a frame of one
  * site says nothing about the others, so each site gets its own points.
  */
-import { getOrInsert } from '../../../base/collections.js';
+import { groupBy } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { matches } from '../../../verify/selection.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
@@ -273,10 +273,4 @@ function namesAmong(byToken: ReadonlyMap<string, readonly unknown[]>): Set<strin
   );
   const likely = names.length <= WORDS_MAX ? names : names.filter(repeats);
   return new Set(likely.length <= WORDS_MAX ? likely : []);
-}
-
-export function groupBy<T, K = string>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) getOrInsert(groups, keyOf(item), () => []).push(item);
-  return groups;
 }

@@ -1,4 +1,5 @@
 /** Most trials leave the later work to the instance that was hit. But a fault can also harm the others, or how all share their work. */
+import { groupBy } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { HTTP, inputsIn } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
@@ -6,7 +7,6 @@ import type { FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutsideHandlers } from './faults.js';
 import type { Goal, Point } from './goal.js';
 import { inputAt } from './holds.js';
-import { groupBy } from './sites.js';
 
 /** For each service with siblings, one more goal at the first ordinary point of a fault that ends a process or a connection. */
 export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline: Baseline): Goal[] {
