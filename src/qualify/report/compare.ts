@@ -1,7 +1,7 @@
 /** A comparison of two versions as data, for a terminal and as a JUnit report. */
-import { getOrInsert, maxOf, sumOf } from '../../base/collections.js';
+import { groupBy, maxOf, sumOf } from '../../base/collections.js';
 import { changeLines, type ConfigChanges } from '../../base/config-changes.js';
-import { counted, duration, grouped, printed, section, table } from '../../base/text.js';
+import { counted, duration, grouped, listed, printed, section, table } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { untestedLines } from '../../report/untested.js';
 import type { Cell } from '../cells.js';
@@ -75,10 +75,13 @@ export function comparisonOf(
     // What counts as level may still differ, so the reader gets it.
     const symptoms =
       result === 'fails on both' ? largerOf(next, old) : suspect === null ? [] : [suspect];
-    const differences = symptoms.map((each) => {
-      const rates = `${each} ${rateText(next, each)}; ${against} ${rateText(old, each)}`;
-      return result === 'fails on both' ? `${rates}; pair by pair it was not the worse one` : rates;
-    });
+    const remark = result === 'fails on both' ? '; pair by pair it was not the worse one' : '';
+    const ratesOf = (each: string): string =>
+      `${rateText(next, each)}; ${against} ${rateText(old, each)}`;
+    const differences = Array.from(
+      groupBy(symptoms, ratesOf),
+      ([rates, alike]) => `${listed(alike)} ${rates}${remark}`,
+    );
     const { length: partial } = pairs.filter(([, run]) => run.isPartial);
     const uncompared = `in ${counted(partial, 'pair')}, a symptom had nothing to be compared with`;
     const reasons = [
@@ -130,18 +133,18 @@ function largerOf(cell: CellSummary, other: CellSummary): string[] {
   });
 }
 
-/** Streams with the same rates share a text. */
 function incidentTexts(incidents: readonly SteadyIncident[], row: Row, against: string): string[] {
-  const streamsOf = new Map<string, string[]>();
-  for (const incident of incidents) {
+  const textOf = (incident: SteadyIncident): string => {
     const [old, next] = row.cells.map(({ runs }) => {
       const { length } = runs.filter((run) => hasIncident(run, incident));
       return `in ${length} of ${counted(runs.length, 'run')}`;
     });
-    const text = `${INCIDENTS.get(incident.topic)!} ${next!}; ${against} ${old!}`;
-    getOrInsert(streamsOf, text, () => []).push(incident.stream);
-  }
-  return Array.from(streamsOf, ([text, streams]) => `on ${namesText(streams)} ${text}`);
+    return `${INCIDENTS.get(incident.topic)!} ${next!}; ${against} ${old!}`;
+  };
+  return Array.from(
+    groupBy(incidents, textOf),
+    ([text, alike]) => `on ${namesText(alike.map(({ stream }) => stream))} ${text}`,
+  );
 }
 
 /** `in 2 of 5 runs (amount up to 60, seed 3)`. */

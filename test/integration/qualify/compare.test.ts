@@ -587,6 +587,17 @@ it('a row that fails on both shows the amounts that have grown a little', async 
   });
 });
 
+it('symptoms with the same rates share a line', async () => {
+  const failsWith =
+    (amount: number): Version =>
+    () => ({ lost: amount, duplicated: amount, changed: amount + 1 });
+  const [row] = (await simulate({ old: failsWith(100), next: failsWith(140) })).rows;
+  expect(row!.reasons).toEqual([
+    expect.stringMatching(/^lost on A and duplicated on A in .*up to 140/),
+    expect.stringMatching(/^changed on A in .*up to 141/),
+  ]);
+});
+
 it.each([
   ['2.15.2', /failed on 2\.14\.1 +failed on 2\.15\.2\n/],
   ['2.14.1', /failed on the old 2\.14\.1 +failed on the new 2\.14\.1\n/],
