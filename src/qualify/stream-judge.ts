@@ -448,7 +448,8 @@ export class StreamJudge {
   }
 
   #impossibleRefusals(): readonly Obstacle[] {
-    const { publisher, revisions, untested } = this.stream;
+    const { origin, publisher, revisions, untested } = this.stream;
+    if (origin !== null) return [];
     const { obstacles, hasDoubtful } = judgeRefusals(
       publisher.refused,
       revisions.configs,

@@ -32,6 +32,8 @@ const LIMITS: readonly ((prng: Prng) => Json)[] = [
   (prng) => ({ max_age: prng.pick('age', [4, 6, 10, 31_536_000]) * NS_PER_SECOND }),
 ];
 
+const FULL = { max_msgs: 20, discard: 'new' };
+
 const FAULTS: readonly ((prng: Prng) => StreamFault[])[] = [
   () => [],
   (prng) => [{ stop: 'any', at: timeOf(prng), restartAfter: '500ms' }],
@@ -90,8 +92,10 @@ function drawFamily(
   const unbounded = refuses && { max_msgs: -1, max_bytes: -1 };
   const twinConfig = { name: twin, mirror, ...limits, ...unbounded, num_replicas: 1 };
   const isTwinInMemory = config['storage'] === 'memory' && !restarts;
+  // A full origin would leave little to damage in its mirror.
+  const full = at % 2 === 1 && prng.fork('origin').chance('full', 1, 4) && FULL;
   const streams = [
-    ...(isMirror ? [{ config: { ...own, ...limitsOf(prng) }, publish }] : []),
+    ...(isMirror ? [{ config: { ...own, ...limitsOf(prng), ...full }, publish }] : []),
     { config: { ...config, ...(refuses && { discard: 'new' }) }, ...(!isMirror && { publish }) },
     ...(at % 2 === 0
       ? [{ config: { ...twinConfig, ...(isTwinInMemory && { storage: 'memory' }) } }]

@@ -89,6 +89,17 @@ onServers('the readings of a stream', () => {
     expect(summary.notTestedByStream['ONCE']).toContain(UNCONFIRMED);
   });
 
+  it('do not blame a copy for what its origin refuses', async () => {
+    const streams = [
+      { name: 'FULL', max_msgs: 5, discard: 'new' },
+      { name: 'MIRROR', mirror: { name: 'FULL' } },
+      { name: 'ALL', sources: [{ name: 'FULL' }] },
+    ].map((config) => ({ config }));
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary.streams[0]!.refusedAsFull).toBeGreaterThan(0);
+    expect(summary.streams.flatMap(({ reasons }) => reasons)).toEqual([]);
+  });
+
   it('name a refusal while the blocks were filled', async () => {
     vi.spyOn(Publisher.prototype, 'fill').mockResolvedValueOnce(false);
     const streams = [{ config: { name: 'S' } }];
