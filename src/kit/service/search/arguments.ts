@@ -45,6 +45,7 @@ export function checkPoint(point: FaultPoint): void {
     'response',
     'begins',
     'hangsFor',
+    'confirmations',
     ...FLAGS,
   ]);
   const { fault, at, nth = 1, delay, hold = 1, exchange = 1, server } = point;
@@ -71,8 +72,9 @@ export function checkPoint(point: FaultPoint): void {
     if (fault !== 'killBeforeDependencyRequest')
       throw ruleError('arm', "hangsFor needs fault: 'killBeforeDependencyRequest'");
   }
-  for (const key of ['pastAnswer', 'allHang', 'resetFirst'] as const) {
-    if (point[key] === true && point.hangsFor === undefined)
+  parseCount('arm: confirmations', point.confirmations ?? 1, { min: 1 });
+  for (const key of ['pastAnswer', 'allHang', 'resetFirst', 'confirmations'] as const) {
+    if ((point[key] ?? false) !== false && point.hangsFor === undefined)
       throw ruleError('arm', `${key} needs hangsFor, such as '5s'`);
   }
   for (const key of FLAGS) {

@@ -133,6 +133,8 @@ export interface FaultPoint {
   readonly hangsFor?: string;
   /** With `hangsFor`: no answer brings the kill forward. Default false. */
   readonly pastAnswer?: boolean;
+  /** With `hangsFor`: the kill comes as soon as the service has confirmed this many further messages. Default: they do not count. */
+  readonly confirmations?: number;
   /** With `hangsFor`: the later requests of that instance to that dependency hang too. Default false. */
   readonly allHang?: boolean;
   /** With `hangsFor`: that request gets a reset of its connection, and the later ones hang. Default false. */

@@ -263,7 +263,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     happens:
       'A request to a dependency hangs, and is lost when the service is killed 100 ms later. In a second trial (`hanging for 5500ms`) the kill comes at the next ack, term or reply for its message, or else after 5.5 s. HTTP 429 and 5xx do not count. ' +
       'If an answer ended the hang, three more trials go `past the answer`: by 100 ms, for the whole time, and for that time `with all later requests` hanging too. That last one also follows a nak, an error, or the end of another message. ' +
-      'The two long ones hold no message back. If the service confirms further messages during a hang, trials end 100 ms after the first, and after the first of the same kind. ' +
+      'The two long ones hold no message back. If the service confirms further messages during a hang, trials end at the first (`until confirmation 1`), and at the first of the same kind. ' +
       'If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
       'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer. ' +
       'At up to four exchanges of each kind of message, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 5.5 s.',

@@ -43,6 +43,7 @@ export function pointText(point: FaultPoint): string {
     point.resetFirst === true && 'after a reset',
     point.hangsFor !== undefined && `hanging for ${point.hangsFor}`,
     point.pastAnswer === true && 'past the answer',
+    point.confirmations !== undefined && `until confirmation ${point.confirmations}`,
     point.allHang === true && 'with all later requests',
     point.orderly === true && 'orderly close',
     point.idleClose === true && 'idle close',

@@ -160,7 +160,7 @@ onServers('the search outside NATS', () => {
     ])('an outage finds a service that %s', async (mistake, trial) => {
       const { lines } = await searches.search(testOf('stream', mistake), {
         only: ['dependencyOutage'],
-        outageFor: '1s',
+        outageFor: '2s',
       });
       expect(lines[0]).toMatch(new RegExp(`^failed at dependencyOutage .*${trial}`));
     });
@@ -296,6 +296,16 @@ onServers('the search outside NATS', () => {
       }, searches.onOneServer()),
     );
 
+    it('a kill names the confirmation that did not come', () =>
+      withNats(async (context) => {
+        const point = { fault: 'killBeforeDependencyRequest', nth: 2, hangsFor: '300ms' } as const;
+        context.nats.arm({ ...point, confirmations: IDS.length });
+        await testOf('stream')(context);
+        expect(context.nats.armed!.proof.notTested).toContain(
+          'a kill of stored at a confirmation during a hang',
+        );
+      }, searches.onOneServer()));
+
     it('a point of a misspelt service says so', async () => {
       const run = withNats(async (context) => {
         context.nats.arm({ fault: 'killBeforeAck', service: 'storde' });
@@ -315,13 +325,13 @@ onServers('the search outside NATS', () => {
         });
         await jobs.publish(
           IDS.map((body) => ({ subject: 'jobs.a', body })),
-          { every: '400ms' },
+          { every: '1500ms' },
         );
         await nats.settled({ quiet: '500ms' });
         expect(store.keys).toEqual(expect.arrayContaining(IDS));
       };
       const { lines } = await searches.search(test, { only: ['killBeforeDependencyRequest'] });
-      expect(lines[0]).toMatch(/^failed at killBeforeDependencyRequest(?!.*5500ms)/);
+      expect(lines[0]).toMatch(/^failed at killBeforeDependencyRequest.*until confirmation 1/);
     });
 
     it('an idle close waits for the messages that the service has put off', async () => {

@@ -21,12 +21,12 @@ interface Hang extends Ending {
   readonly hungMs: number;
   /** How long it took the service to end an attempt at its message; null: it ended none. */
   readonly endedAfterMs: number | null;
-  /** Whether a final answer has ended the hang. The kill then came at once, before later work could repair anything. */
+  /** Whether a final answer or a confirmation has ended the hang. The kill then came at once, before later work could repair anything. */
   readonly wasCutShort: boolean;
   /** Whether it has finished any message meanwhile. It may have left that one to its ack wait. */
   readonly wentOn: boolean;
-  /** How long it took to confirm further messages. */
-  readonly acceptedAfterMs: readonly number[];
+  /** The further messages that it has confirmed meanwhile, each with the time since the request. */
+  readonly confirmed: readonly { readonly afterMs: number; readonly isAlike: boolean }[];
 }
 
 export function hangMsOf({ hangsFor }: FaultPoint): number {
@@ -55,39 +55,42 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
     // An ack can also cover earlier messages.
     return ends.length === 0 ? (message?.finishedMs ?? null) !== null : ends.some(isFinalAnswer);
   };
+  const ownEnds = (): TimedStep[] =>
+    steps
+      .slice(from)
+      .filter((each) => each.service === step?.service && each.handling !== undefined);
+  const confirmations = (): TimedStep[] => (step === null ? [] : confirmationsIn(ownEnds(), step));
   const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
-  const isOver = (): boolean => (point.pastAnswer !== true && isAnswered()) || parts.signal.aborted;
+  const isOver = (): boolean =>
+    (point.pastAnswer !== true && isAnswered()) ||
+    (point.confirmations !== undefined && confirmations().length >= point.confirmations) ||
+    parts.signal.aborted;
   const atTheFrame = new Promise<true>((resolve) => {
     on.watchSteps((each) => {
-      if (isEnd(each) && isOver()) resolve(true);
+      if ((isEnd(each) || point.confirmations !== undefined) && isOver()) resolve(true);
     });
   });
   const wasCutShort = await Promise.race([atTheFrame, poll(pace, isOver)]);
   const endedMs = message?.finishedMs ?? steps.slice(from).find(isEnd)?.atMs;
   if (!wasCutShort) await passes(UNDER_WAY_MS, parts.signal);
   exchanges.hanging = null;
-  const ends = steps
-    .slice(from)
-    .filter((each) => each.service === step?.service && each.handling !== undefined);
-  const seen = { hungMs: timestamp() - beganMs, wasCutShort, wentOn: ends.length > 0 };
+  const seen = { hungMs: timestamp() - beganMs, wasCutShort, wentOn: ownEnds().length > 0 };
   const times = {
     endedAfterMs: endedMs === undefined ? null : endedMs - beganMs,
-    acceptedAfterMs: step === null ? [] : acceptancesIn(ends, step).map((atMs) => atMs - beganMs),
+    confirmed: confirmations().map(({ atMs, subject }) => ({
+      afterMs: atMs - beganMs,
+      isAlike: subject === step!.subject,
+    })),
   };
   return { ...(await endProcess('SIGKILL', on)), ...seen, ...times };
 }
 
-/**
- * When the service first confirmed any further message, and one of the same kind, such as a repeat. The first
- * answer to the message itself does not count: it may have its error in the body, where lockstep cannot see it.
- */
-function acceptancesIn(own: readonly TimedStep[], struck: Step): number[] {
+/** The first answer to the message itself does not count: it may have its error in the body, where lockstep cannot see it. */
+function confirmationsIn(own: readonly TimedStep[], struck: Step): TimedStep[] {
   const first = own.find((each) => messageKey(each) === messageKey(struck));
-  const accepted = own.filter(
+  return own.filter(
     (each) => each !== first && isFinalAnswer(each) && each.rejection === undefined,
   );
-  const firsts = [accepted[0], accepted.find(({ subject }) => subject === struck.subject)];
-  return [...new Set(firsts)].flatMap((each) => each?.atMs ?? []);
 }
 
 /** @internal */
@@ -96,8 +99,16 @@ export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
   if (proof.miss !== null || on.point.hangsFor === undefined) return proof;
   const text = `${proof.text}, after ${duration(hang.hungMs)}`;
   if (on.point.resetFirst === true) return { ...proof, text };
+  if (on.point.confirmations !== undefined) {
+    const isMet = hang.confirmed.length >= on.point.confirmations;
+    return {
+      ...proof,
+      text,
+      notTested: isMet ? [] : [`a kill of ${on.service.group} at a confirmation during a hang`],
+    };
+  }
   const further = [
-    ...afterAcceptance(hang),
+    ...atConfirmations(hang),
     ...(on.point.pastAnswer === true ? [] : aroundAnswer(hang)),
   ];
   return { ...proof, text, further };
@@ -120,11 +131,17 @@ function aroundAnswer({ endedAfterMs, hungMs, wasCutShort, wentOn }: Hang): Part
   ];
 }
 
-/** A confirmation is a promise from its first moment on, and a later time-out may make up for it. */
-function afterAcceptance({ acceptedAfterMs, hungMs }: Hang): Partial<FaultPoint>[] {
-  return acceptedAfterMs
-    .filter((ms) => hungMs - ms > 2 * UNDER_WAY_MS)
-    .map((ms) => ({ ...hangingFor(ms), pastAnswer: true }));
+/**
+ * A confirmation is a promise from its first moment on, and a later time-out may make up for it. Kills come at
+ * the first one, and at the first of a message of the same kind, such as a repeat.
+ */
+function atConfirmations({ confirmed, hungMs }: Hang): Partial<FaultPoint>[] {
+  const firstAlike = confirmed.findIndex(({ isAlike }) => isAlike);
+  return confirmed.flatMap(({ afterMs }, at) =>
+    (at === 0 || at === firstAlike) && hungMs - afterMs > 2 * UNDER_WAY_MS
+      ? { confirmations: at + 1, pastAnswer: true }
+      : [],
+  );
 }
 
 function hangingFor(ms: number): Partial<FaultPoint> {

@@ -49,6 +49,7 @@ it.each([
   { hangsFor: undefined, pastAnswer: true },
   { hangsFor: undefined, allHang: true },
   { hangsFor: undefined, resetFirst: true },
+  { hangsFor: undefined, confirmations: 1 },
 ])('hangsFor is refused with %o', (change) => {
   const point = { fault: 'killBeforeDependencyRequest', hangsFor: '1s' } as const;
   expect(() => checkPoint(point)).not.toThrow();
