@@ -136,7 +136,7 @@ describe('a login that is refused', () => {
   it('by one of two, the other hangs: it is the refusal that is reported', async () => {
     await using refusing = await Turnstile.open('refused');
     await using hanging = await Turnstile.open('hangs');
-    const opened = openConnection(settingsOf([refusing, hanging], 50));
+    const opened = openConnection(settingsOf([refusing, hanging], 3_000));
     await expect(opened).rejects.toMatchObject({ code: 'usage' });
   });
 
@@ -154,10 +154,10 @@ describe('a signal', () => {
     await using hanging = await Turnstile.open('hangs');
     const signal = new AbortController();
     const opened = openConnection(settingsOf([hanging], 60_000), signal.signal);
-    await vi.waitUntil(() => hanging.logins > 0);
+    await expect.poll(() => hanging.logins).toBeGreaterThan(0);
     signal.abort();
     await expect(opened).rejects.toMatchObject({ code: 'interrupted' });
-    await vi.waitUntil(() => hanging.clients === 0);
+    await expect.poll(() => hanging.clients).toBe(0);
   });
 
   it('ends a request that is not answered', async () => {

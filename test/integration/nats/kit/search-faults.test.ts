@@ -256,7 +256,9 @@ function testOf(given: Omit<Case, 'says'>): SearchedTest {
     for (let each = 0; each < instances; each++)
       await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
     if (sends === 'a request first') await nats.request('ask', IDS[0]);
-    if (sends === 'requests') for (const id of ids) await nats.request('ask', id);
+    // A late reply would repeat its request, and some services would fail without a fault.
+    const patience = isFirst ? { timeout: '30s' } : {};
+    if (sends === 'requests') for (const id of ids) await nats.request('ask', id, patience);
     else await jobs.publish(ids.map((body) => ({ subject: 'jobs.a', body })));
     await settle(nats, isFirst ? undefined : given.stall);
     const effects =

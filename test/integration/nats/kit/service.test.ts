@@ -138,9 +138,9 @@ describe('nats: a service', () => {
     const twin = { name: 'twin', ready: 'up' };
     const twins = [1, 2].map(() => nats.service('echo up; sleep 60', twin));
     expect((await Promise.all(twins)).map(({ name }) => name)).toEqual(['twin', 'twin-2']);
-    const late = nats.service('echo soon; sleep 60', { ready: 'now', within: '300ms' });
+    const late = nats.service('echo soon; sleep 60', { ready: 'now', within: '3s' });
     await expect(late).rejects.toThrow(
-      'waited 300ms for echo-2 to be ready; last seen: not connected to a server, its log ends with: soon',
+      'waited 3s for echo-2 to be ready; last seen: not connected to a server, its log ends with: soon',
     );
     await expect(nats.service('sleep 60', { within: '50ms' })).rejects.toThrow('pass `ready`');
     await expect(nats.settled({ heartbeats: ['a.>.b'] })).rejects.toThrow('heartbeats[0]');

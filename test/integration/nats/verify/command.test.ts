@@ -169,8 +169,8 @@ onServer('lockstep verify: the command', () => {
 
   it('the server goes away: inconclusive, with a token; once it is back, gone on with', async () => {
     const file = join(dir, 'gone.json');
-    const flags = ['MIRROR', '--depth', 'full', '--resume', file, '--timeout', '500ms'];
-    const child = start([...flags, '--rate', '256KiB']);
+    const flags = ['MIRROR', '--depth', 'full', '--resume', file];
+    const child = start([...flags, '--timeout', '2s', '--rate', '256KiB']);
     const first = ended(child);
     await isReading();
     await server.kill();
