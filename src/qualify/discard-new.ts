@@ -20,6 +20,12 @@ import { shareOf, type Obstacle } from './symptoms.js';
 /** An election that no fault has caused can explain a few. */
 const CASES_MIN = 10;
 
+export interface Refusals {
+  readonly obstacles: readonly Obstacle[];
+  /** Some prove nothing, and a pass has to name them. */
+  readonly hasDoubtful: boolean;
+}
+
 export interface History {
   readonly messages: readonly Published[];
   readonly refused: readonly Refused[];
@@ -29,13 +35,20 @@ export interface History {
   readonly disturbances: Pick<Disturbances, 'isStruck' | 'isHeld' | 'passedUntilMs'>;
 }
 
-/** @param history  of a stream that stores only what is published to it, so no copies and no markers */
-export function misappliedLimits(history: History): Obstacle[] {
-  if (history.periods.every(({ facts }) => facts.config['discard'] !== 'new')) return [];
-  return [...refusedWithRoom(history), ...takenWithoutRoom(history)];
+/**
+ * Refusals in spite of room are doubtful if they are few, or came near a fault.
+ *
+ * @param history  of a stream that stores only what is published to it, so no copies and no markers
+ */
+export function misappliedLimits(history: History): Refusals {
+  if (history.periods.every(({ facts }) => facts.config['discard'] !== 'new'))
+    return { obstacles: [], hasDoubtful: false };
+  const withRoom = refusedWithRoom(history);
+  const obstacles = [...tooSoon(withRoom, history), ...takenWithoutRoom(history)];
+  return { obstacles, hasDoubtful: withRoom.length > 0 };
 }
 
-function refusedWithRoom(history: History): Obstacle[] {
+function refusedWithRoom(history: History): Published[] {
   const { messages, refused } = history;
   const full = new Set(
     refused.flatMap(({ message, response }) => (FULL_REFUSAL.test(response) ? message : [])),
@@ -62,12 +75,18 @@ function refusedWithRoom(history: History): Obstacle[] {
       return !configsIn(history.periods, 0, refusedMs).some((config) => mayRefuse(config, usage));
     };
     const reports = reportsAt(sentMs);
-    return isCalm(sentMs, refusedMs, history) && reports.length > 0 && reports.every(leavesRoom);
+    return reports.length > 0 && reports.every(leavesRoom);
   };
-  const wrong = new Set([...full].filter(hadRoom));
+  return [...full].filter(hadRoom);
+}
+
+function tooSoon(withRoom: readonly Published[], history: History): Obstacle[] {
+  const wrong = new Set(
+    withRoom.filter(({ sentMs, refusedMs = Infinity }) => isCalm(sentMs, refusedMs, history)),
+  );
   if (wrong.size < CASES_MIN) return [];
   const text = `it has refused ${counted(wrong.size, 'message')} as full while all replicas had room`;
-  const amount = shareOf(messages, (each) => wrong.has(each));
+  const amount = shareOf(history.messages, (each) => wrong.has(each));
   return [{ symptom: 'unavailable', amount, parts: ['limits'], isFinal: true, text }];
 }
 

@@ -6,7 +6,7 @@ import { passes, refuseIfEnded } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
-import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
+import { apiErrorOf, isMalformed, isTransient } from '../nats/jetstream/requests.js';
 import type { Entrance, Entrances, Route } from './entrances.js';
 import { filled, isOpenEnded, FULL_REFUSAL } from './config.js';
 import {
@@ -33,6 +33,7 @@ const SAMPLE_MAX = 20;
 const ROUND_PAUSE_MS = 100;
 
 export const EXPECTED_REVISION = 'Nats-Expected-Last-Subject-Sequence';
+export const BATCH_ID = 'Nats-Batch-Id';
 const MESSAGE_ID = 'Nats-Msg-Id';
 export const DUPLICATE = 'duplicate';
 const WITHOUT_ID = 'a message without an id is called a duplicate';
@@ -90,6 +91,8 @@ export class Publisher {
   readonly #refusals = new Map<number, string>();
   /** The messages that got a permanent error or were called duplicates. Conflicts are left to their workload. */
   readonly refused: Refused[] = [];
+  /** Whether a response could not be read. Its message may be stored. */
+  hadMalformed = false;
   #published = 0;
   lastError = 'no response';
 
@@ -285,6 +288,7 @@ export class Publisher {
     } catch (error) {
       const isConflict = EXPECTED_REVISION in headers && CONFLICTS.includes(apiErrorOf(error));
       const failure = toErrorData(error).message;
+      this.hadMalformed ||= isMalformed(error);
       if (isConflict) message.isRejected = true;
       else if (isRefusal(error)) this.#refuse(message, failure);
       return { ...sent, failure, isConflict };
@@ -343,6 +347,7 @@ export class Publisher {
       this.#accepted.add(size);
     } catch (error) {
       this.lastError = toErrorData(error).message;
+      this.hadMalformed ||= isMalformed(error);
       if (isRefusal(error)) this.#refuse(message, this.lastError);
       if (isTransient(error) || !this.#load.sizes.includes(size)) this.#refusals.delete(size);
       else this.#refusals.set(size, this.lastError);

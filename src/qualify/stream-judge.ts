@@ -11,7 +11,7 @@ import { misappliedLimits } from './discard-new.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
 import { copiedRefusals, falseDuplicates, storedRefusals } from './misreports.js';
-import { judgeRefusals } from './refusals.js';
+import { judgeRefusals, PERMANENT_ERRORS } from './refusals.js';
 import { outagesOf } from './outages.js';
 import { pausesOf } from './pauses.js';
 import { stallLimitOf } from './stall-limits.js';
@@ -49,7 +49,6 @@ import {
   INFO,
   LIFTED,
   OLD_CONNECTIONS,
-  PERMANENT_ERRORS,
   SKIPPABLE,
   UNCONFIRMED,
   UNFINISHED_SCALING,
@@ -337,8 +336,7 @@ export class StreamJudge {
       ]);
     pushAll(this.#obstacles, [
       ...this.#recovery.refusedByLimits,
-      ...this.#misappliedLimits(),
-      ...this.#impossibleRefusals(),
+      ...this.#wrongRefusals(),
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#wrongUnderLoad(),
@@ -447,29 +445,25 @@ export class StreamJudge {
     ];
   }
 
-  #impossibleRefusals(): readonly Obstacle[] {
-    const { origin, publisher, revisions, untested } = this.stream;
+  /** A copy has the publisher of its origin, and refuses nothing to it. */
+  #wrongRefusals(): Obstacle[] {
+    const { origin, mayHoldMarkers, ledger, publisher, subjectOf, watch, untested } = this.stream;
     if (origin !== null) return [];
-    const { obstacles, hasDoubtful } = judgeRefusals(
-      publisher.refused,
-      revisions.configs,
-      publisher.acceptedSizes,
-    );
-    if (hasDoubtful) untested.push(PERMANENT_ERRORS);
-    return obstacles;
-  }
-
-  #misappliedLimits(): Obstacle[] {
-    const { origin, mayHoldMarkers, ledger, publisher, subjectOf, watch } = this.stream;
-    if (origin !== null || mayHoldMarkers) return [];
-    return misappliedLimits({
+    const history = {
       messages: ledger.messages,
       refused: publisher.refused,
       subjectOf,
       sightings: watch.sightings,
       periods: this.stream.periods(Infinity),
       disturbances: this.#options.disturbances,
-    });
+    };
+    const found = [
+      ...(mayHoldMarkers ? [] : [misappliedLimits(history)]),
+      judgeRefusals(history, publisher.acceptedSizes),
+    ];
+    if (publisher.hadMalformed || found.some(({ hasDoubtful }) => hasDoubtful))
+      untested.push(PERMANENT_ERRORS);
+    return found.flatMap(({ obstacles }) => obstacles);
   }
 
   #catchUp(): Promise<Obstacle | null> {

@@ -1,5 +1,6 @@
 /** Publishes one message, and returns where it was stored. */
 import { headers as noHeaders, type MsgHdrs, type NatsConnection } from 'nats';
+import { attempt } from '../../base/errors.js';
 import { numberOf } from '../../base/json.js';
 import { refuseIfEnded } from '../../io/waits.js';
 import { checked, failureOf, hasNoResponders } from './requests.js';
@@ -27,7 +28,7 @@ export async function publishOnce(
   const options = { timeout, ...(headers && { headers: headersOf(Object.entries(headers)) }) };
   const answer = await connection
     .request(subject, payload, options)
-    .then((message) => message.json())
+    .then((message) => attempt(() => message.json()))
     .catch((error: unknown) => Promise.reject(failureOf(subject, error)));
   const { stream, seq, duplicate } = checked(subject, answer);
   return {

@@ -65,6 +65,11 @@ export function hasNoResponders(error: unknown): boolean {
   return error instanceof LockstepError && error.detail?.['noResponders'] === true;
 }
 
+/** Whether an answer came that tells neither a result nor an error. */
+export function isMalformed(error: unknown): boolean {
+  return error instanceof LockstepError && error.detail?.['malformed'] === true;
+}
+
 /**
  * Whether a stream has no room for a message. Only the text tells: a store that is closing answers
  * with the same status and error number, 503 and 10077.
@@ -93,7 +98,8 @@ export function givenUp(error: unknown): unknown {
 
 export function checked(subject: string, answer: unknown): Json {
   if (typeof answer !== 'object' || answer === null) {
-    throw new LockstepError('originRefused', `${subject}: the answer is not a JSON object`);
+    const text = `${subject}: the answer is not a JSON object`;
+    throw new LockstepError('originRefused', text, { malformed: true });
   }
   const { error } = answer as { readonly error?: Json };
   if (error === undefined) return answer as Json;

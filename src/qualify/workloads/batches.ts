@@ -4,6 +4,7 @@
  */
 import { counted, grouped } from '../../base/text.js';
 import type { Published } from '../ledger.js';
+import { BATCH_ID } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { Deck } from './deck.js';
 import { asQueue, excludes, without } from './rules.js';
@@ -106,7 +107,7 @@ class Batches implements Client {
     const { prng, publisher } = this.#context;
     const id = `batch-${this.#batches.length}`;
     const headersOf = (at: number): Record<string, string> => {
-      return { 'Nats-Batch-Id': id, 'Nats-Batch-Sequence': String(at + 1) };
+      return { [BATCH_ID]: id, 'Nats-Batch-Sequence': String(at + 1) };
     };
     const draw = (): number => (isComplete ? this.#lengths.draw() : prng.pick('length', LENGTHS));
     const length = gap === undefined ? draw() - 1 : gap.lost + 1 + gap.later;

@@ -9,6 +9,7 @@ import { counted, grouped } from '../../base/text.js';
 import { subjectOf } from '../../nats/jetstream/batches.js';
 import { foundInStore, type Published } from '../ledger.js';
 import { EXPECTED_REVISION } from '../publisher.js';
+import { PERMANENT_ERRORS } from '../refusals.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { ownSubject, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
@@ -44,6 +45,7 @@ interface StoredWrite extends Write {
 
 class CompareAndSet implements Client {
   confirmed = 0;
+  untested: readonly string[] = [];
   readonly load = { everyMs: 400, atOnce: 3, step: () => this.#step() };
   readonly #context: Context;
   readonly #writes: Write[] = [];
@@ -233,9 +235,10 @@ class CompareAndSet implements Client {
       this.#outdated.add(created);
     const unanswered = sent.find(({ failure, isRefused }) => failure !== null && !isRefused);
     const { message, failure, isRefused } = unanswered ?? sent.at(-1)!;
-    return isRefused && (await this.#wasUnrivalled(message, revision))
-      ? UNFOUNDED_CONFLICT
-      : failure;
+    if (!isRefused || !(await this.#wasUnrivalled(message, revision))) return failure;
+    // Only a leader that was cut off or frozen can be behind without knowing it.
+    if (!disturbances.isHeld(message.sentMs, Date.now())) this.untested = [PERMANENT_ERRORS];
+    return UNFOUNDED_CONFLICT;
   }
 
   /** Whether it was stored, and that revision is a delete marker of its key which is still there. */

@@ -20,6 +20,8 @@ const WINDOW_MIN_MS = 20_000;
 const WINDOW_MARGIN_MS = 2_000;
 /** The latest ids are repeated, so that some repetitions reach another leader than the original. */
 const REPEATED_IDS = 40;
+/** After each fault, this many ids from the whole window are repeated, and those that came within that time of it. */
+const AT_A_FAULT = { ids: 10, withinMs: 1_000 };
 /** After the faults, this many ids from the whole window are repeated. */
 const PROBED_IDS = 100;
 /** Each step then repeats this many from before the window. */
@@ -59,6 +61,9 @@ class MessageIds implements Client {
   #unanswered: Id | null = null;
   /** The ids that have not been repeated since the faults. */
   #unproved: Set<Id> | undefined;
+
+  /** The ids that are still to be repeated after a fault, and when that began. */
+  #due = { faultMs: 0, ids: [] as Id[] };
 
   constructor(context: Context) {
     this.#context = context;
@@ -210,8 +215,22 @@ class MessageIds implements Client {
 
   #next(): Id {
     const { prng } = this.#context;
+    const due = this.#dueAfterFault().shift();
+    if (due !== undefined) return due;
     const repeats = this.#ids.length > 0 && prng.chance('repeat', 1, 2);
     return repeats ? prng.pick('id', this.#ids.slice(-REPEATED_IDS)) : this.#add();
+  }
+
+  /** The window of the ids that a fault has met may be over before the load is. */
+  #dueAfterFault(): Id[] {
+    const { lastUpsetMs: faultMs } = this.#context.disturbances;
+    const { ids, withinMs } = AT_A_FAULT;
+    if (faultMs > this.#due.faultMs && Date.now() >= faultMs + withinMs) {
+      const met = this.#known().filter((id) => (storedMsOf(id) ?? Infinity) < faultMs + withinMs);
+      const near = met.filter((id) => storedMsOf(id)! > faultMs - withinMs);
+      this.#due = { faultMs, ids: [...new Set([...spread(met, ids), ...near])] };
+    }
+    return this.#due.ids;
   }
 
   #add(): Id {

@@ -45,7 +45,7 @@ function symptomsOf(seed: number, factor: number, disturbances = new Disturbance
     sightings: new Map(Object.entries({ leader, follower })),
     periods: [{ facts, fromMs: 0, untilMs: Infinity }],
     disturbances,
-  }).map(({ symptom }) => symptom);
+  }).obstacles.map(({ symptom }) => symptom);
 }
 
 it.each([
@@ -75,7 +75,26 @@ it.each([
     periods: [{ facts, fromMs: 0, untilMs: Infinity }],
     disturbances: new Disturbances(),
   });
-  expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
+  expect(found.obstacles.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it.each([
+  [0, true],
+  [5, false],
+])('one refusal in a fault, at %i of 5 messages, is doubtful: %s', (messages, hasDoubtful) => {
+  const message = Object.assign(new Ledger(0).add('a', SIZE, 1), { refusedMs: 1 });
+  const disturbances = new Disturbances();
+  disturbances.upset('kill', 0, true);
+  const facts = factsOfConfig({ name: 'S', discard: 'new', max_msgs: 5 });
+  const found = misappliedLimits({
+    messages: [message],
+    refused: [{ message, response: 'maximum messages exceeded' }],
+    subjectOf: () => 'a',
+    sightings: new Map([['n1', [{ first: 1, last: messages, messages, atMs: 0 }]]]),
+    periods: [{ facts, fromMs: 0, untilMs: Infinity }],
+    disturbances,
+  });
+  expect(found).toEqual({ obstacles: [], hasDoubtful });
 });
 
 it('nothing counts while a fault is in effect', () => {
@@ -116,7 +135,7 @@ function symptomsUnder(
     sightings: new Map([['n1', reports]]),
     periods,
     disturbances: new Disturbances(),
-  }).map(({ symptom }) => symptom);
+  }).obstacles.map(({ symptom }) => symptom);
 }
 
 it('a full subject does not excuse the refusals of an empty one', () => {
@@ -154,5 +173,7 @@ it.each([1, 50])('an excess of %i is an amount, so a comparison sees it grow', (
     periods: [{ facts, fromMs: 0, untilMs: Infinity }],
     disturbances: new Disturbances(),
   });
-  expect(found.map(({ amounts }) => amounts)).toEqual([{ 'max_msgs during the run': excess }]);
+  expect(found.obstacles.map(({ amounts }) => amounts)).toEqual([
+    { 'max_msgs during the run': excess },
+  ]);
 });

@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { countsBy } from '../../../src/base/collections.js';
 import { createPrng } from '../../../src/base/prng.js';
 import type { Entrances } from '../../../src/qualify/entrances.js';
+import { Ledger } from '../../../src/qualify/ledger.js';
 import { Publisher } from '../../../src/qualify/publisher.js';
 
 function subjectsOf(wildcards: readonly string[]): string[] {
@@ -32,4 +33,13 @@ it('each size has its outcome before the faults begin', async () => {
     started.abort(),
   );
   expect(publish.mock.calls.map(([, size]) => size)).toEqual([16, 100, 4_096]);
+});
+
+it('a response that is no JSON is noted, and refuses nothing', async () => {
+  const load = { subjects: ['s.a'], wildcards: [], rate: 20, sizes: [16] };
+  const json = (): unknown => JSON.parse('{"stream":"S","se');
+  const admin = { connection: { request: () => Promise.resolve({ json }) } };
+  const publisher = new Publisher(admin as never, new Ledger(0), load, createPrng(1));
+  await publisher.publish('s.a', 16);
+  expect(publisher).toMatchObject({ hadMalformed: true, refused: [] });
 });

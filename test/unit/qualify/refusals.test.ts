@@ -1,44 +1,70 @@
 import { expect, it } from 'vitest';
-import { Ledger } from '../../../src/qualify/ledger.js';
-import { DUPLICATE } from '../../../src/qualify/publisher.js';
+import type { Json } from '../../../src/base/json.js';
+import { factsOfConfig } from '../../../src/qualify/config.js';
+import { Ledger, type Published } from '../../../src/qualify/ledger.js';
+import { BATCH_ID, DUPLICATE } from '../../../src/qualify/publisher.js';
 import { judgeRefusals } from '../../../src/qualify/refusals.js';
 
 const NEW = { discard: 'new', max_msgs: 5 };
+const PER_SUBJECT = { ...NEW, max_msgs_per_subject: 1 };
 const LARGE = 'message size exceeds maximum allowed';
+const REFUSED_MS = 50_000;
+const KINDS: readonly Partial<Published>[] = [
+  {},
+  { headers: {}, headerBytes: 40 },
+  { headers: { [BATCH_ID]: 'b' }, headerBytes: 80 },
+];
 
-it.each<[string, object, string, string]>([
-  ['maximum messages exceeded', {}, 'fails', 'fails'],
-  ['maximum messages exceeded', { max_msgs: 5 }, 'fails', 'fails'],
-  ['maximum messages exceeded', NEW, 'passes', 'passes'],
-  ['maximum messages per subject exceeded', NEW, 'fails', 'fails'],
+/** For the load, a workload and a batch. The tenth message of 128 bytes is refused. */
+function endsOf(response: string, limits: Json, untilMs = Infinity): string[] {
+  const ledger = new Ledger(0);
+  for (let left = 10; left > 0; left--) ledger.add('a', 128, REFUSED_MS);
+  const periods = [
+    { facts: factsOfConfig({ name: 'S', ...limits }), fromMs: 0, untilMs },
+    { facts: factsOfConfig({ name: 'S' }), fromMs: 0, untilMs: Infinity },
+  ];
+  return KINDS.map((kind) => {
+    const message = { ...ledger.messages.at(-1)!, ...kind, refusedMs: REFUSED_MS };
+    const history = { messages: ledger.messages, refused: [{ message, response }], periods };
+    const { obstacles, hasDoubtful } = judgeRefusals(history, [128]);
+    if (obstacles.length > 0) return 'fails';
+    return hasDoubtful ? 'named' : 'passes';
+  });
+}
+
+it.each<[string, Json, string]>([
+  ['maximum messages exceeded', {}, 'fails fails fails'],
+  ['maximum messages exceeded', { max_msgs: 5 }, 'fails fails fails'],
+  ['maximum messages exceeded', NEW, 'passes passes passes'],
+  ['maximum messages exceeded', { ...NEW, max_msgs: 19 }, 'passes passes passes'],
+  ['maximum messages exceeded', { ...NEW, max_msgs: 20 }, 'fails fails fails'],
+  ['maximum messages per subject exceeded', NEW, 'fails fails fails'],
+  ['maximum messages per subject exceeded', PER_SUBJECT, 'fails fails fails'],
   [
     'maximum messages per subject exceeded',
-    { ...NEW, max_msgs_per_subject: 1 },
-    'passes',
-    'passes',
+    { ...PER_SUBJECT, discard_new_per_subject: true },
+    'passes passes passes',
   ],
-  ['maximum bytes exceeded', NEW, 'fails', 'fails'],
-  ['maximum bytes exceeded', { max_bytes: 100 }, 'passes', 'passes'],
-  [LARGE, {}, 'fails', 'fails'],
-  [LARGE, { max_msg_size: 1_024 }, 'fails', 'passes'],
-  [LARGE, { max_msg_size: 127 }, 'passes', 'passes'],
-  ['wrong last sequence: 7', {}, 'fails', 'is named'],
-  ['atomic publish batch is incomplete', {}, 'fails', 'passes'],
-  ['resource limits exceeded for account', {}, 'is named', 'is named'],
-  [DUPLICATE, {}, 'passes', 'passes'],
-])(
-  '"%s" from a stream that once had %j: the load %s, a workload %s',
-  (response, limits, ...ends) => {
-    const load = new Ledger(0).add('a', 128, 0);
-    const seen = [load, { ...load, headers: {} }].map((message) => {
-      const { obstacles, hasDoubtful } = judgeRefusals(
-        [{ message, response }],
-        [{ ...limits }, {}],
-        [128],
-      );
-      if (obstacles.length > 0) return 'fails';
-      return hasDoubtful ? 'is named' : 'passes';
-    });
-    expect(seen).toEqual(ends);
-  },
-);
+  ['maximum bytes exceeded', NEW, 'fails fails fails'],
+  ['maximum bytes exceeded', { max_bytes: 100 }, 'passes passes passes'],
+  ['maximum bytes exceeded', { ...NEW, max_bytes: 5_000 }, 'passes passes passes'],
+  ['maximum bytes exceeded', { ...NEW, max_bytes: 50_000 }, 'fails fails fails'],
+  [LARGE, {}, 'fails fails fails'],
+  [LARGE, { max_msg_size: 1_024 }, 'fails fails passes'],
+  [LARGE, { max_msg_size: 128 }, 'fails passes passes'],
+  [LARGE, { max_msg_size: 127 }, 'passes passes passes'],
+  ['wrong last sequence: 7', {}, 'fails named named'],
+  ['atomic publish batch is incomplete', {}, 'fails fails passes'],
+  ['atomic publish batch ID is invalid', {}, 'fails fails named'],
+  ['resource limits exceeded for account', {}, 'named named named'],
+  [DUPLICATE, {}, 'passes passes passes'],
+])('"%s" from a stream with %j: %s', (response, limits, ends) => {
+  expect(endsOf(response, limits).join(' ')).toBe(ends);
+});
+
+it.each<[string, Json]>([
+  ['maximum messages exceeded', NEW],
+  [LARGE, { max_msg_size: 127 }],
+])('"%s" is named once %j has been replaced', (response, limits) => {
+  expect(endsOf(response, limits, REFUSED_MS - 5_000)).toEqual(['named', 'named', 'named']);
+});

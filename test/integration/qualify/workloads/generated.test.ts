@@ -11,6 +11,7 @@ import { Inventory } from '../../../../src/qualify/inventory.js';
 import { falseDuplicates, storedRefusals } from '../../../../src/qualify/misreports.js';
 import { planExplicit, type ListedStream } from '../../../../src/qualify/plan.js';
 import { seenIn } from '../../../../src/qualify/reading.js';
+import { PERMANENT_ERRORS } from '../../../../src/qualify/refusals.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../../src/qualify/symptoms.js';
 import { UNFOUNDED_CONFLICT } from '../../../../src/qualify/workloads/compare-and-set.js';
@@ -409,4 +410,13 @@ it('a healthy server passes with drawn limits, retention, consumers and workload
     };
     expect(await run(clients, null, seed), `seed ${seed}`).toEqual([[], false]);
   }
+});
+
+it.each([
+  ['invents conflicts', [PERMANENT_ERRORS]],
+  [null, []],
+])('a server with the bug %s leaves %j untested in compare-and-set', async (bug, topics) => {
+  const onEnd = vi.fn<(stream: TestedStream) => void>();
+  await run({ workloads: ['compareAndSet'], pauseMs: 1_000 }, bug, 1, onEnd);
+  expect(onEnd.mock.lastCall![0].workloads.get('compareAndSet')!.untested).toEqual(topics);
 });

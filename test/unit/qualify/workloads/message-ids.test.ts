@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Disturbances } from '../../../../src/qualify/disturbances.js';
 import type { Published } from '../../../../src/qualify/ledger.js';
 import { messageIds } from '../../../../src/qualify/workloads/message-ids.js';
@@ -77,4 +77,30 @@ it.each([
   const configs = () =>
     [3, fault === 'a scaling' ? 1 : 3].map((count) => ({ num_replicas: count }));
   expect(await symptomsOfRepeat({ disturbances, configs }, 2_000)).toEqual(symptoms);
+});
+
+it('the oldest and the newest id that a fault has met are repeated before the load ends', async () => {
+  vi.useFakeTimers({ now: 100_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  const disturbances = Object.assign(new Disturbances(), { areOn: true });
+  const sent: string[] = [];
+  const send = (_: string, headers: Record<string, string>): object => {
+    const seq = sent.push(headers['Nats-Msg-Id']!);
+    return { message: { seq, acknowledgedMs: Date.now() }, duplicateOf: null, failure: null };
+  };
+  const { load } = messageIds.clientOf({
+    configs: () => [{}],
+    periods: () => [{ facts: { config: {} }, fromMs: 0, untilMs: Infinity }],
+    disturbances,
+    prng: { chance: () => false },
+    publisher: { send, nextSubject: () => 'a' },
+  } as never);
+  for (let step = 0; step < 140; step++) {
+    if (step === 101) disturbances.upset('stepDown', Date.now(), false);
+    await load!.step();
+    vi.advanceTimersByTime(load!.everyMs);
+  }
+  const repeated = sent.filter((name, at) => sent.indexOf(name) < at);
+  expect(repeated).toEqual(expect.arrayContaining(['id-0', 'id-100']));
+  expect(repeated.length).toBeLessThan(20);
 });
