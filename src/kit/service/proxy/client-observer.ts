@@ -468,7 +468,10 @@ export class ClientObserver implements ConnectionObserver {
   }
 
   #pass(step: OwnStep, isOpen: boolean): boolean {
-    if (isOpen && (step.kind === 'publish' || step.kind === 'ack')) this.#process.onOutput();
+    // A timer may renew a lease in a bucket, while the work still waits for a time-out.
+    const isOutput =
+      step.kind === 'ack' || (step.kind === 'publish' && !step.subject.startsWith('$KV.'));
+    if (isOpen && isOutput) this.#process.onOutput();
     return this.#service === null ? isOpen : this.#traffic.pass(this.#named(step), isOpen);
   }
 

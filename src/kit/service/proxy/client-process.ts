@@ -66,8 +66,8 @@ export class ClientProcess {
   /** Whether it may still retry a message that it sent into a broken connection, unseen. */
   get mayRetryUnseen(): boolean {
     if (Date.now() - this.#reconnectedMs >= RETRY_WITHIN_MS) return false;
-    // The output may be that of another handler.
-    return !this.#hasOutput || this.inHand.hasFrom(this.#reconnectedMs);
+    // The output may be that of another handler, or of a timer.
+    return !this.#hasOutput || this.hasUnanswered || this.inHand.hasFrom(this.#reconnectedMs);
   }
 
   /** Whether it may still repeat work outside its handlers, such as a poll, that a dependency has failed. */

@@ -271,6 +271,19 @@ describe('a retry is expected', () => {
     expect(observer.process.mayRetryUnseen).toBe(false);
   });
 
+  it.each([
+    ['it publishes', '', 'PUB a', false],
+    ['it only renews a lease', '', 'PUB $KV.leases.leader', true],
+    ['it sends a heartbeat, and a publish has no response', 'PUB out _INBOX.1', 'PUB a', true],
+  ])('after a reconnect, if %s', (_, before, after, isExpected) => {
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    const first = connect(observer);
+    if (before !== '') first.there.write(frame(before, ''));
+    first.close();
+    connect(observer).there.write(frame(after, ''));
+    expect(observer.process.mayRetryUnseen).toBe(isExpected);
+  });
+
   it('after a reconnect, until each interrupted handler has ended', () => {
     const ack = '$JS.ACK.IN.c.1.1.1.0.0';
     const observer = new ClientObserver(new Traffic(), 'worker');
