@@ -15,6 +15,7 @@ import { siblingsOf } from './injection.js';
 import { withOccurrences } from './paths.js';
 import { silentSourcesOf } from './silent-sources.js';
 import type { KnownStream, Source } from './sites.js';
+import { standbyAmong } from './standby.js';
 import { withRareStatuses } from './statuses.js';
 import type { Stock } from './stock.js';
 import { getsIds } from './time-limits.js';
@@ -31,7 +32,7 @@ export interface KnownService {
   /** The most connections to NATS that an instance had at once. */
   readonly connections?: number;
   readonly hasSiblings: boolean;
-  /** Of its instances in the order of their start, the first that has finished no message while another has, from 1; 0: none. */
+  /** Of its instances in the order of their start, the first that leaves work to another, from 1; 0: none. */
   readonly standby?: number;
   /** Whether it runs in a thread. */
   readonly isFunction?: boolean;
@@ -140,7 +141,6 @@ export async function observeBaseline(
       .filter(({ service }) => names.includes(service))
       .map((step) => ({ ...step, ...defined({ sentAs: traffic.sentAs.get(step.label) }) }));
     const sentBefore = sentBeforeAny(own);
-    const working = new Set(steps.flatMap(({ service, handling }) => (handling ? service : [])));
     return {
       name,
       steps: withRareStatuses(withDuplicates(withOccurrences(steps), streams), streams),
@@ -154,7 +154,7 @@ export async function observeBaseline(
       connections: maxOf(observers.map(({ mostConnections }) => mostConnections)),
       isFunction: own.some(({ isFunction }) => isFunction),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
-      standby: working.size === 0 ? 0 : names.findIndex((each) => !working.has(each)) + 1,
+      standby: standbyAmong(names, steps),
       isLate:
         (traffic.isOpaque && sentBefore > sentBeforeAny(instances)) ||
         traffic.steps.some(({ service, atMs }) => !names.includes(service) && atMs < readyMs),

@@ -67,6 +67,11 @@ export function idleInstances({ name, instances, steps }: KnownService): string[
     : [`a signal to ${idle} of ${name} without work`];
 }
 
+/** The active instance always comes back, so its work goes on without a takeover. */
+export function takeovers({ name, standby = 0, hasSiblings }: KnownService): string[] {
+  return standby === 0 || hasSiblings ? [] : [`that a standby of ${name} takes over`];
+}
+
 /** The watches and consumers that got no message, in words. */
 export function unusedSources({ name, silentSources }: KnownService): string[] {
   const sources = [...new Set(silentSources.map(siteText))];

@@ -7,6 +7,7 @@ import type { FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutsideHandlers } from './faults.js';
 import type { Goal, Point } from './goal.js';
 import { inputAt } from './holds.js';
+import { sharedWorkRule } from './standby.js';
 
 /** For each service with siblings, one more goal at the first ordinary point of a fault that ends a process or a connection. */
 export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline: Baseline): Goal[] {
@@ -31,12 +32,19 @@ export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline:
 export function standbyGoals(
   fault: ServiceFault,
   goals: readonly Goal[],
-  { services }: Baseline,
+  { services, streams }: Baseline,
 ): Goal[] {
   if (FAULTS[fault].hits !== 'network') return [];
-  return services.flatMap(({ name: service, hasSiblings, standby = 0 }) => {
-    const goal = goals.find(({ points }) => points[0]!.service === service);
-    if (goal === undefined || hasSiblings || standby === 0) return [];
+  return services.flatMap((known) => {
+    const { name: service, hasSiblings, standby = 0, steps } = known;
+    const own = goals.filter(({ points }) => points[0]!.service === service);
+    if (own.length === 0 || hasSiblings || standby === 0) return [];
+    const isShared = sharedWorkRule(steps);
+    const meetsActive = ({ points: [where] }: Goal): boolean => {
+      const input = inputAt({ fault, ...where }, known, streams);
+      return input !== undefined && !isShared(input);
+    };
+    const goal = own.find(meetsActive) ?? own[0]!;
     const points = [goal.points[0], { service, at: 'ready', nth: standby } as const];
     return points.map((point) => ({ points: [{ ...point, together: true }], isRepeat: true }));
   });
