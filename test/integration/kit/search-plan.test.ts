@@ -409,8 +409,11 @@ describe('publishes', () => {
   });
 
   it('of each kind get a point, also if a request ends before each ack', () => {
-    const nths = pointsOf(beside(polls), 'killBeforePublish').map(({ nth }) => nth);
-    expect(nths).toEqual([...alsoOvertaken([2, 6]), 4, 8]);
+    const points = pointsOf(beside(polls), 'killBeforePublish');
+    const nthsOf = (refused?: true): unknown[] =>
+      points.filter(({ refusedFirst }) => refusedFirst === refused).map(({ nth }) => nth);
+    expect(nthsOf()).toEqual([...alsoOvertaken([2, 6]), 4, 8]);
+    expect(nthsOf(true)).toEqual([2, 6]);
     expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('tell them apart')]);
     expect(mixedPublishes(beside([]))).toEqual([]);
   });

@@ -44,8 +44,8 @@ export class Exchanges {
   readonly all: Exchange[] = [];
   /** Sees each piece of a request and the first of a response, and returns whether it passes. */
   intercept: (exchange: Exchange, part: ExchangePart) => boolean = () => true;
-  /** From now on each request of that service to that dependency hangs; null: none does. */
-  hanging: Pick<Exchange, 'service' | 'dependency'> | null = null;
+  /** From now on each request of that service to that dependency ends so; null: none does. */
+  withheld: Required<Pick<Exchange, 'service' | 'dependency' | 'ending'>> | null = null;
 
   add(exchange: Exchange): void {
     if (this.all.length < EXCHANGES_MAX) this.all.push(exchange);
@@ -69,9 +69,13 @@ export class Exchanges {
 
   /** Returns whether this part passes. */
   pass(exchange: Exchange, part: ExchangePart, atMs: number): boolean {
-    const { service, dependency } = this.hanging ?? {};
-    if (part === 'request' && exchange.service === service && exchange.dependency === dependency)
-      exchange.ending = 'hang';
+    const { withheld } = this;
+    if (
+      part === 'request' &&
+      exchange.service === withheld?.service &&
+      exchange.dependency === withheld.dependency
+    )
+      exchange.ending = withheld.ending;
     else if (this.intercept(exchange, part)) return true;
     exchange.lost = { part, atMs };
     if (!this.all.includes(exchange)) this.all.push(exchange);

@@ -21,6 +21,7 @@ const FLAGS = [
   'amidMessages',
   'sameInstance',
   'dueAtStart',
+  'refusedFirst',
   'staysOpen',
   'orderly',
   'pastAnswer',
@@ -46,6 +47,7 @@ export function checkPoint(point: FaultPoint): void {
     'begins',
     'hangsFor',
     'confirmations',
+    'laterRequests',
     ...FLAGS,
   ]);
   const { fault, at, nth = 1, delay, hold = 1, exchange = 1, server } = point;
@@ -77,6 +79,10 @@ export function checkPoint(point: FaultPoint): void {
     if ((point[key] ?? false) !== false && point.hangsFor === undefined)
       throw ruleError('arm', `${key} needs hangsFor, such as '5s'`);
   }
+  if (point.laterRequests !== undefined) {
+    checkChoice('arm: laterRequests', point.laterRequests, ['hang', 'reset', 'pass']);
+    if (point.resetFirst !== true) throw ruleError('arm', 'laterRequests needs resetFirst: true');
+  }
   for (const key of FLAGS) {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');
@@ -102,6 +108,8 @@ export function checkPoint(point: FaultPoint): void {
       'arm',
       'dueAtStart needs a random kill, or one before an ack, a term, a reply or a publish',
     );
+  if (point.refusedFirst === true && (fault !== 'killBeforePublish' || point.dueAtStart === true))
+    throw ruleError('arm', "refusedFirst needs fault: 'killBeforePublish', without dueAtStart");
   if (point.staysOpen === true && fault !== 'losePublishAck')
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
   if (point.orderly === true && !fault.startsWith('loseDependency'))

@@ -115,15 +115,18 @@ export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
   const longMs = Math.max(shortMs, outageMsOf(options) + TIMES_OUT_WITHIN_MS);
   return unlessUnused(baseline, (use) => {
     const inHandlers = [...use.handlers, ...use.edges].flat();
-    const reset = someExchanges(use, 'request');
+    const reset = [
+      ...someExchanges(use, 'request'),
+      ...use.edges.flatMap((own) => ends(own, OUTAGES_MAX)),
+    ];
     return eachExchange(use, 'request').flatMap((goal) => {
       const hanging = (ms: number): Goal[] => goalsWith({ hangsFor: `${ms}ms` }, [goal]);
       const isAnswered = inHandlers.includes(goal) && goal.isUnconfirmed !== true;
-      const failing = isAnswered && reset.includes(goal) ? hanging(longMs) : [];
+      const failing = reset.includes(goal) ? hanging(isAnswered ? longMs : shortMs) : [];
       return [
         goal,
         ...[...new Set(isAnswered ? [longMs] : [shortMs, longMs])].flatMap(hanging),
-        ...goalsWith({ resetFirst: true }, failing).map(({ lastNth: _, ...once }) => once),
+        ...goalsWith({ resetFirst: true }, failing),
       ];
     });
   });

@@ -123,6 +123,8 @@ export interface FaultPoint {
   readonly sameInstance?: boolean;
   /** Of `randomKill`, and of a kill before an ack, a term, a reply or a publish: the service starts again only when its messages are due, as after a long crash. Default false. */
   readonly dueAtStart?: boolean;
+  /** Of `killBeforePublish`: for 1 s before the kill, its publishes on that kind of subject get "no responders". Default false. */
+  readonly refusedFirst?: boolean;
   /** Of `losePublishAck`: only the response is lost, and the connection stays open. Default false. */
   readonly staysOpen?: boolean;
   /** Of `loseDependencyRequest` and `loseDependencyResponse`: the connection is closed in an orderly way, and not reset. Default false. */
@@ -137,8 +139,10 @@ export interface FaultPoint {
   readonly confirmations?: number;
   /** With `hangsFor`: the later requests of that instance to that dependency hang too. Default false. */
   readonly allHang?: boolean;
-  /** With `hangsFor`: that request gets a reset of its connection, and the later ones hang. Default false. */
+  /** With `hangsFor`: that request gets a reset of its connection. Default false. */
   readonly resetFirst?: boolean;
+  /** With `resetFirst`: what happens to the later requests of that instance to that dependency. Default `hang`. */
+  readonly laterRequests?: 'hang' | 'reset' | 'pass';
   /** Of `dependencyOutage` at an exchange: the dependency does the work, and goes away before or after its response. Default: it never gets the request. */
   readonly begins?: 'beforeResponse' | 'afterResponse';
 }

@@ -12,6 +12,7 @@ import { killUntilDue, whileDue } from './effects/due-at-start.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import { hungUntilTheKill, killUnderWay } from './effects/hang.js';
 import * as ending from './effects/process.js';
+import { killWhileRefused, refusedUntilTheKill } from './effects/refused-kill.js';
 import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
 import { restartServer, servedTheService } from './effects/server-restart.js';
@@ -35,7 +36,12 @@ import {
 import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import { alsoAfterEachSource } from './late-sources.js';
-import { alsoOnOpenConnection, lastOnlyIfRepeated, withEachResponse } from './refusal-points.js';
+import {
+  alsoOnOpenConnection,
+  alsoRefusedFirst,
+  lastOnlyIfRepeated,
+  withEachResponse,
+} from './refusal-points.js';
 import { alsoForRelays } from './relay-points.js';
 import { atRequests } from './request-points.js';
 import { alsoAmidMessages, amidLameDuck } from './shutdown-points.js';
@@ -156,13 +162,21 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'process',
-    points: alsoDueInHandlers('publish', atFrames('publish', { tries: 1, edges: ['last'] })),
-    effect: killUntilDue,
-    proof: whileDue(ending.endedWithoutTheFrame),
+    points: alsoRefusedFirst(
+      atFrames('publish', { tries: 1, toStream: true }),
+      alsoDueInHandlers('publish', atFrames('publish', { tries: 1, edges: ['last'] })),
+    ),
+    effect: async (on) =>
+      await (on.point.refusedFirst === true ? killWhileRefused(on) : killUntilDue(on)),
+    proof: (seen, on) =>
+      'refused' in seen
+        ? refusedUntilTheKill(seen)
+        : whileDue(ending.endedWithoutTheFrame)(seen, on),
     happens:
-      'The service is killed, and its message is lost. In the handler of a durable consumer, it also has the trial `due at its start`.',
-    shows: 'Its connections closed.',
-    finds: 'It marks a message as sent too early.',
+      'The service is killed, and its message is lost. In the handler of a durable consumer, it also has the trial `due at its start`. ' +
+      'In one more (`after a refusal`), its publishes to a stream on that kind of subject get "no responders" for 1 s before the kill.',
+    shows: 'Its connections closed. A pass counts the refusals.',
+    finds: 'It marks a message as sent too early, or repeats a failed publish only from memory.',
   }),
   killAfterPublish: killAfter('publish', 'message', 2, 'It publishes again without a message id.'),
   killBeforeReply: killBeforeEnd(
@@ -266,7 +280,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'The two long ones hold no message back. If the service confirms further messages during a hang, trials end at the first (`until confirmation 1`), and at the first of the same kind. ' +
       'If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
       'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer. ' +
-      'At up to four exchanges of each kind of message, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 5.5 s.',
+      'At up to four exchanges of each kind of message, also of its last, and at four others, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 5.5 s, or for 1 s where no answer follows. ' +
+      'If one of them hangs and no answer comes, two more trials let them pass (`later requests pass`), and reset them too.',
     shows:
       'The request was withheld, and the connections of the service closed. A pass says how long it hung.',
     finds:

@@ -41,6 +41,8 @@ export function pointText(point: FaultPoint): string {
     point.begins === 'beforeResponse' && 'before the response',
     point.begins === 'afterResponse' && 'after the response',
     point.resetFirst === true && 'after a reset',
+    point.laterRequests !== undefined && `later requests ${point.laterRequests}`,
+    point.refusedFirst === true && 'after a refusal',
     point.hangsFor !== undefined && `hanging for ${point.hangsFor}`,
     point.pastAnswer === true && 'past the answer',
     point.confirmations !== undefined && `until confirmation ${point.confirmations}`,

@@ -50,6 +50,15 @@ export function withEachResponse(find: PointFinder): PointFinder {
   };
 }
 
+/** A service may confirm its message after a refusal, and repeat the publish from memory. */
+export function alsoRefusedFirst(toStreams: PointFinder, find: PointFinder): PointFinder {
+  return (setting) => {
+    const [found, stored] = [find(setting), toStreams(setting)];
+    if ('cause' in found || 'cause' in stored) return found;
+    return [...found, ...goalsWith({ refusedFirst: true }, stored.map(withoutLast))];
+  };
+}
+
 /** The same choice of last publishes, for a fault that meets only one. */
 export function lastOnlyIfRepeated(find: PointFinder): PointFinder {
   return (setting) => {

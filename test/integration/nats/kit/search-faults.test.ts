@@ -66,6 +66,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killBeforePublish: [
     { mistake: 'marks first', checks: 'results', says: LOST },
     { mistake: 'marks its last message first', checks: 'results', says: LOST },
+    { mistake: 'retries a publish from memory', checks: 'results', says: 'refusedFirst: true' },
   ],
   killAfterPublish: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],

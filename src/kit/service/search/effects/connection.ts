@@ -19,7 +19,7 @@ import { withoutIds } from '../sites.js';
 import { cameAgain } from './redelivery.js';
 
 /** Longer than the retries that a client makes by itself. Upstream: nats.go, DefaultPubRetryWait. */
-const REFUSED_FOR_MS = 1_000;
+export const REFUSED_FOR_MS = 1_000;
 /**
  * Followers wait up to 9 s for a leader that has crashed, and a leader 10 s for its quorum. Upstream: raft.go,
  * maxElectionTimeoutDefault and lostQuorumIntervalDefault.
@@ -117,12 +117,11 @@ export function brokeAtWork(seen: BreakAtWork, { step }: Injection): Proof {
 export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { service, step, point, parts } = on;
   const { subject, label } = step!;
-  const pattern = point.subject ?? withoutIds(subject);
   const { isLong: isOutage, isForOne, unanswered } = responseOf(point);
   const forMs = isOutage ? OUTAGE_MS : REFUSED_FOR_MS;
   const untilMs = Date.now() + forMs;
   const refusal: Rule = {
-    fits: isForOne ? repeatsOf(label) : (each) => matches(pattern, each.subject),
+    fits: isForOne ? repeatsOf(label) : onItsSubject(on),
     untilMs,
     isOutage,
     ...(point.response === 'error' && { body: errorResponse(subject, parts.traffic.steps) }),
@@ -138,6 +137,16 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
   await passes(forMs, parts.signal);
   return { endedMs: Date.now(), refused: sumOf(observers, ({ refused }) => refused) };
+}
+
+/**
+ * Fits the publishes on the kind of subject that the point has struck.
+ *
+ * @internal
+ */
+export function onItsSubject({ point, step }: Injection): Rule['fits'] {
+  const pattern = point.subject ?? withoutIds(step!.subject);
+  return ({ subject }) => matches(pattern, subject);
 }
 
 /** Fits the first message with this label, and its retries. */

@@ -25,12 +25,22 @@ interface Hang extends Ending {
   readonly wasCutShort: boolean;
   /** Whether it has finished any message meanwhile. It may have left that one to its ack wait. */
   readonly wentOn: boolean;
+  /** Whether a later request was withheld too. */
+  readonly heldLater: boolean;
   /** The further messages that it has confirmed meanwhile, each with the time since the request. */
   readonly confirmed: readonly { readonly afterMs: number; readonly isAlike: boolean }[];
 }
 
 export function hangMsOf({ hangsFor }: FaultPoint): number {
   return hangsFor === undefined ? 0 : parsePositiveDuration('hangsFor', hangsFor);
+}
+
+function laterRequestsOf({
+  allHang,
+  resetFirst,
+  laterRequests,
+}: FaultPoint): NonNullable<FaultPoint['laterRequests']> {
+  return laterRequests ?? (allHang === true || resetFirst === true ? 'hang' : 'pass');
 }
 
 /**
@@ -44,7 +54,9 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
   const { steps, exchanges } = parts.traffic;
   if (point.resetFirst === true) void breakExchange(on);
   else exchange!.ending = 'hang';
-  if (point.allHang === true || point.resetFirst === true) exchanges.hanging = exchange;
+  const later = laterRequestsOf(point);
+  if (later !== 'pass') exchanges.withheld = { ...exchange!, ending: later };
+  const earlier = exchanges.all.length;
   const beganMs = timestamp();
   const message = step && service.proxies.observer.process.inHand.find(step);
   const from = steps.length;
@@ -73,8 +85,16 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
   const wasCutShort = await Promise.race([atTheFrame, poll(pace, isOver)]);
   const endedMs = message?.finishedMs ?? steps.slice(from).find(isEnd)?.atMs;
   if (!wasCutShort) await passes(UNDER_WAY_MS, parts.signal);
-  exchanges.hanging = null;
-  const seen = { hungMs: timestamp() - beganMs, wasCutShort, wentOn: ownEnds().length > 0 };
+  exchanges.withheld = null;
+  const heldLater = exchanges.all
+    .slice(earlier)
+    .some((each) => each !== exchange && each.lost !== null);
+  const seen = {
+    hungMs: timestamp() - beganMs,
+    wasCutShort,
+    heldLater,
+    wentOn: ownEnds().length > 0,
+  };
   const times = {
     endedAfterMs: endedMs === undefined ? null : endedMs - beganMs,
     confirmed: confirmations().map(({ atMs, subject }) => ({
@@ -98,7 +118,7 @@ export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
   const proof = withheld(hang, on);
   if (proof.miss !== null || on.point.hangsFor === undefined) return proof;
   const text = `${proof.text}, after ${duration(hang.hungMs)}`;
-  if (on.point.resetFirst === true) return { ...proof, text };
+  if (on.point.resetFirst === true) return { ...proof, text, further: afterReset(hang, on.point) };
   if (on.point.confirmations !== undefined) {
     const isMet = hang.confirmed.length >= on.point.confirmations;
     return {
@@ -142,6 +162,12 @@ function atConfirmations({ confirmed, hungMs }: Hang): Partial<FaultPoint>[] {
       ? { confirmations: at + 1, pastAnswer: true }
       : [],
   );
+}
+
+/** The request that hangs may have kept it from an answer: the next one of its handler, or a retry before it gives up. */
+function afterReset({ wasCutShort, heldLater }: Hang, point: FaultPoint): Partial<FaultPoint>[] {
+  const isOpen = heldLater && !wasCutShort && point.laterRequests === undefined;
+  return isOpen ? [{ laterRequests: 'pass' }, { laterRequests: 'reset' }] : [];
 }
 
 function hangingFor(ms: number): Partial<FaultPoint> {

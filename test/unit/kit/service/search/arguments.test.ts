@@ -55,3 +55,15 @@ it.each([
   expect(() => checkPoint(point)).not.toThrow();
   expect(() => checkPoint({ ...point, ...change } as never)).toThrow('hangsFor');
 });
+
+it.each([
+  [{ fault: 'killAfterPublish', refusedFirst: true }, 'refusedFirst needs'],
+  [{ fault: 'killBeforePublish', refusedFirst: true, dueAtStart: true }, 'refusedFirst needs'],
+  [{ hangsFor: '1s', laterRequests: 'pass' }, 'laterRequests needs resetFirst'],
+  [{ hangsFor: '1s', resetFirst: true, laterRequests: 'fail' }, 'arm: laterRequests'],
+  [{ hangsFor: '1s', confirmations: 0 }, 'arm: confirmations'],
+])('%o is refused', (fields, text) => {
+  expect(() => checkPoint({ fault: 'killBeforeDependencyRequest', ...fields } as never)).toThrow(
+    text,
+  );
+});

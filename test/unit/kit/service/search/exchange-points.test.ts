@@ -705,7 +705,7 @@ it.each([
   const hangsOf = (own: Point[]) => new Set(own.map(({ hangsFor = '0' }) => hangsFor));
   const firsts = points.filter(({ at, exchange }) => at !== 'ready' && exchange === 1);
   expect(hangsOf(firsts.filter(({ resetFirst }) => resetFirst !== true))).toEqual(new Set(hangs));
-  expect(firsts.some(({ resetFirst }) => resetFirst === true)).toBe(lacking !== 'ack');
+  expect(hangsOf(firsts.filter(({ resetFirst }) => resetFirst))).toEqual(new Set([hangs[1]]));
   expect(hangsOf(points.filter(({ at }) => at === 'ready'))).toEqual(
     new Set(['0', '1000ms', '5500ms']),
   );
@@ -724,6 +724,6 @@ it('an exchange that ends after the ack also meets a short hang', () => {
     at === 'ready' ? [] : `${exchange} ${resetFirst === true ? 'reset' : (hangsFor ?? 0)}`,
   );
   expect(new Set(seen)).toEqual(
-    new Set(['1 0', '1 5500ms', '1 reset', '2 0', '2 1000ms', '2 5500ms']),
+    new Set(['1 0', '1 5500ms', '1 reset', '2 0', '2 1000ms', '2 5500ms', '2 reset']),
   );
 });
