@@ -145,12 +145,6 @@ onServers('the search outside NATS', () => {
         'tries twice, and then from memory',
         "laterRequests: 'reset'",
       ],
-      [
-        'killBeforeDependencyRequest',
-        'stream',
-        'retries only its last job from memory',
-        'receive 4',
-      ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],

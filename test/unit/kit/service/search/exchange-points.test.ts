@@ -727,3 +727,12 @@ it('an exchange that ends after the ack also meets a short hang', () => {
     new Set(['1 0', '1 5500ms', '1 reset', '2 0', '2 1000ms', '2 5500ms', '2 reset']),
   );
 });
+
+it('the last message also meets a kill after a reset', () => {
+  const exchanges = onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1] as const));
+  const setting = { baseline: baselineOf(exchanges), options: {}, prng: createPrng(1) };
+  const points = (atDependencyRequests(setting) as Goal[]).flatMap((goal) => goal.points);
+  expect(points).toContainEqual(
+    expect.objectContaining({ nth: MESSAGES.length, resetFirst: true }),
+  );
+});
