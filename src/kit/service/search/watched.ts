@@ -11,7 +11,7 @@ import type { Watched } from './recovery.js';
  */
 export function watchedIn(
   target: FaultTarget,
-  { alone = false, othersAlone = false }: FaultPoint,
+  { alone = false, othersAlone = false, together = false }: FaultPoint,
   isWatched: (service: Service) => boolean,
   hit: () => Service | null,
 ): Watched {
@@ -27,7 +27,10 @@ export function watchedIn(
       const service = named(name);
       if (!isWatched(service)) return null;
       const team = [service, ...siblingsOf(service, target.services)];
-      return target.services.find((each) => team.includes(each))!.name;
+      // A standby may have taken over, and then the other rightly does no more work.
+      const isInTeam = (each: Service): boolean =>
+        team.includes(each) || (together && team.length === 1 && each.group === service.group);
+      return target.services.find(isInTeam)!.name;
     },
     counts,
     isBeside: ({ service, subscription }) =>
