@@ -14,6 +14,7 @@ import {
   RECORD_BYTES_MAX,
   type LimitPeriod,
 } from './limits.js';
+import { isInBatch } from './publisher.js';
 import { countBelow, reportsIn, type Sighting, type Sightings } from './sightings.js';
 import { shareOf, type Obstacle } from './symptoms.js';
 
@@ -36,19 +37,22 @@ export interface History {
 }
 
 /**
- * Refusals in spite of room are doubtful if they are few, or came near a fault.
+ * Refusals in spite of room are only doubtful if they are few, came near a fault, or fit a replaced limit.
  *
- * @param history  of a stream that stores only what is published to it, so no copies and no markers
+ * @param history  of a stream that is no copy
+ * @param hasMarkers  these take room between two reports, so all is only doubtful
  */
-export function misappliedLimits(history: History): Refusals {
+export function misappliedLimits(history: History, hasMarkers = false): Refusals {
   if (history.periods.every(({ facts }) => facts.config['discard'] !== 'new'))
     return { obstacles: [], hasDoubtful: false };
-  const withRoom = refusedWithRoom(history);
-  const obstacles = [...tooSoon(withRoom, history), ...takenWithoutRoom(history)];
-  return { obstacles, hasDoubtful: withRoom.length > 0 };
+  return {
+    obstacles: hasMarkers ? [] : [...tooSoon(history), ...takenWithoutRoom(history)],
+    hasDoubtful: refusedWithRoom(history, ({ sentMs }) => sentMs).length > 0,
+  };
 }
 
-function refusedWithRoom(history: History): Published[] {
+/** @param sinceMsOf  the limits since that time count */
+function refusedWithRoom(history: History, sinceMsOf: (message: Published) => number): Published[] {
   const { messages, refused } = history;
   const full = new Set(
     refused.flatMap(({ message, response }) => (FULL_REFUSAL.test(response) ? message : [])),
@@ -70,9 +74,12 @@ function refusedWithRoom(history: History): Published[] {
       // A server may count a message both as stored and as proposed.
       const count = report.messages + 2 * added.messages + 1;
       const bytes = (report.bytes ?? Infinity) + 2 * added.bytes + ofMessage;
-      const ofSubject = Math.min(count, mostOn(message, report) + 1);
+      // A batch is also refused for the subject of another of its messages.
+      const ofSubject = isInBatch(message) ? count : Math.min(count, mostOn(message, report) + 1);
       const usage = { messages: count, bytes, ofSubject, ofMessage };
-      return !configsIn(history.periods, 0, refusedMs).some((config) => mayRefuse(config, usage));
+      return !configsIn(history.periods, sinceMsOf(message), refusedMs).some((config) =>
+        mayRefuse(config, usage),
+      );
     };
     const reports = reportsAt(sentMs);
     return reports.length > 0 && reports.every(leavesRoom);
@@ -80,9 +87,11 @@ function refusedWithRoom(history: History): Published[] {
   return [...full].filter(hadRoom);
 }
 
-function tooSoon(withRoom: readonly Published[], history: History): Obstacle[] {
+function tooSoon(history: History): Obstacle[] {
   const wrong = new Set(
-    withRoom.filter(({ sentMs, refusedMs = Infinity }) => isCalm(sentMs, refusedMs, history)),
+    refusedWithRoom(history, () => 0).filter(({ sentMs, refusedMs = Infinity }) =>
+      isCalm(sentMs, refusedMs, history),
+    ),
   );
   if (wrong.size < CASES_MIN) return [];
   const text = `it has refused ${counted(wrong.size, 'message')} as full while all replicas had room`;
@@ -173,6 +182,10 @@ function prefixesOf(messages: readonly Published[]): (seq: number) => number {
   return (seq) => countBelow(highest, highest[countBelow(highest, seq + 1) - 1] ?? 0);
 }
 
-function isCalm(fromMs: number, untilMs: number, { disturbances }: History): boolean {
+export function isCalm(
+  fromMs: number,
+  untilMs: number,
+  { disturbances }: Pick<History, 'disturbances'>,
+): boolean {
   return !disturbances.isStruck(fromMs, untilMs) && !disturbances.isHeld(fromMs, untilMs);
 }

@@ -290,7 +290,7 @@ export class Publisher {
       const failure = toErrorData(error).message;
       this.hadMalformed ||= isMalformed(error);
       if (isConflict) message.isRejected = true;
-      else if (isRefusal(error)) this.#refuse(message, failure);
+      else if (isRefusal(error, message)) this.#refuse(message, failure);
       return { ...sent, failure, isConflict };
     }
   }
@@ -348,7 +348,7 @@ export class Publisher {
     } catch (error) {
       this.lastError = toErrorData(error).message;
       this.hadMalformed ||= isMalformed(error);
-      if (isRefusal(error)) this.#refuse(message, this.lastError);
+      if (isRefusal(error, message)) this.#refuse(message, this.lastError);
       if (isTransient(error) || !this.#load.sizes.includes(size)) this.#refusals.delete(size);
       else this.#refusals.set(size, this.lastError);
     }
@@ -357,8 +357,13 @@ export class Publisher {
 }
 
 /** A leader that was cut off may call an id "in process" while the new one stores it. */
-function isRefusal(error: unknown): boolean {
+function isRefusal(error: unknown, { headers = {} }: Published): boolean {
   const number = apiErrorOf(error);
   if (number === API_ERROR.insufficientResources) return true;
-  return number !== null && number !== API_ERROR.messageIdInFlight && !isTransient(error);
+  if (number === API_ERROR.messageIdInFlight) return !(MESSAGE_ID in headers);
+  return number !== null && !isTransient(error);
+}
+
+export function isInBatch({ headers = {} }: Published): boolean {
+  return BATCH_ID in headers;
 }

@@ -2,16 +2,19 @@
 import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { FULL_REFUSAL, limitOf, SIZE_REFUSAL } from './config.js';
-import type { History, Refusals } from './discard-new.js';
+import { isCalm, type History, type Refusals } from './discard-new.js';
 import { bytesOf, type Published, type Refused } from './ledger.js';
 import { configsIn, RECORD_BYTES, RECORD_BYTES_MAX } from './limits.js';
-import { BATCH_ID, DUPLICATE } from './publisher.js';
+import { DUPLICATE, isInBatch } from './publisher.js';
 import { countBelow } from './sightings.js';
 import { proven } from './symptoms.js';
 
 /** As a pass names the doubtful ones. */
 export const PERMANENT_ERRORS = 'some errors of publishes';
 
+/** A response begins with its subject, which has no blanks. */
+const OF_A_BATCH = /atomic publish /;
+const INCOMPLETE = /batch is incomplete/;
 const UNMET_EXPECTATION = /wrong last (sequence|msg ID)|expected stream does not match/;
 
 /** `doubtful`: its stream does not explain it, but the servers' own state may, such as their storage. */
@@ -23,16 +26,23 @@ interface Counts {
   readonly bytes: number;
 }
 
+interface Known extends Counts {
+  readonly sizes: readonly number[];
+  /** Whether no fault can have lost a message. */
+  readonly isCalm: boolean;
+}
+
 /** @param sizes  those of the load that it has taken */
 export function judgeRefusals(
-  { messages, refused, periods }: Pick<History, 'messages' | 'refused' | 'periods'>,
+  history: Pick<History, 'messages' | 'refused' | 'periods' | 'disturbances'>,
   sizes: readonly number[],
 ): Refusals {
+  const { messages, refused, periods } = history;
   const countsAt = countsIn(messages);
   const judgements = refused.map((each): Judgement => {
     const { sentMs, refusedMs = Infinity } = each.message;
-    const counts = countsAt(refusedMs);
-    const judgeBy = (configs: readonly Json[]): Judgement => judge(each, configs, counts, sizes);
+    const known = { ...countsAt(refusedMs), sizes, isCalm: isCalm(sentMs, refusedMs, history) };
+    const judgeBy = (configs: readonly Json[]): Judgement => judge(each, configs, known);
     if (judgeBy(configsIn(periods, sentMs, refusedMs)) === 'possible') return 'possible';
     // A server that starts can have an old configuration for a moment.
     const byAny = judgeBy(periods.map(({ facts }) => facts.config));
@@ -47,40 +57,35 @@ export function judgeRefusals(
   };
 }
 
-function judge(
-  { message, response }: Refused,
-  configs: readonly Json[],
-  counts: Counts,
-  sizes: readonly number[],
-): Judgement {
+function judge({ message, response }: Refused, configs: readonly Json[], known: Known): Judgement {
   if (response === DUPLICATE) return 'possible';
-  if (response.includes('batch')) {
+  const isTooLarge = configs.some(
+    (each) => exceedsSize(message, each) || exceedsBytes(message, each),
+  );
+  if (OF_A_BATCH.test(response)) {
     if (!isInBatch(message)) return 'impossible';
-    return response.includes('incomplete') ? 'possible' : 'doubtful';
+    return INCOMPLETE.test(response) && (isTooLarge || !known.isCalm) ? 'possible' : 'doubtful';
   }
-  const isOfLoad = message.headers === undefined;
-  const isTooLarge = configs.some((config) => exceeds(message, config));
   if (FULL_REFUSAL.test(response))
-    return isTooLarge || configs.some((config) => canBeFull(config, response, counts))
+    return configs.some((each) => exceedsBytes(message, each) || canBeFull(each, response, known))
       ? 'possible'
       : 'impossible';
+  const isOfLoad = message.headers === undefined;
   if (SIZE_REFUSAL.test(response)) {
     if (isTooLarge) return 'possible';
-    return !isOfLoad || sizes.includes(message.size) ? 'impossible' : 'doubtful';
+    return !isOfLoad || known.sizes.includes(message.size) ? 'impossible' : 'doubtful';
   }
   return isOfLoad && UNMET_EXPECTATION.test(response) ? 'impossible' : 'doubtful';
 }
 
-function isInBatch({ headers = {} }: Published): boolean {
-  return BATCH_ID in headers;
+/** It counts the headers and the payload. In a batch, the commit is the largest message. */
+function exceedsSize({ size, headerBytes = 0 }: Published, config: Json): boolean {
+  return size + headerBytes > limitOf(config, 'max_msg_size');
 }
 
-/** `max_msg_size` counts the headers and the payload. A batch is also refused for another of its messages. */
-function exceeds(message: Published, config: Json): boolean {
-  const { size, headerBytes = 0, subject } = message;
-  const most = size + headerBytes + (isInBatch(message) ? RECORD_BYTES_MAX : 0);
-  const stored = bytesOf(message, subject) + RECORD_BYTES.file + RECORD_BYTES_MAX;
-  return most > limitOf(config, 'max_msg_size') || stored > limitOf(config, 'max_bytes');
+function exceedsBytes(message: Published, config: Json): boolean {
+  const most = bytesOf(message, message.subject) + RECORD_BYTES.file + RECORD_BYTES_MAX;
+  return most > limitOf(config, 'max_bytes');
 }
 
 /** Whether it refuses at the limit that this error names, and can have reached that. */

@@ -458,7 +458,7 @@ export class StreamJudge {
       disturbances: this.#options.disturbances,
     };
     const found = [
-      ...(mayHoldMarkers ? [] : [misappliedLimits(history)]),
+      misappliedLimits(history, mayHoldMarkers),
       judgeRefusals(history, publisher.acceptedSizes),
     ];
     if (publisher.hadMalformed || found.some(({ hasDoubtful }) => hasDoubtful))

@@ -237,7 +237,9 @@ class CompareAndSet implements Client {
     const { message, failure, isRefused } = unanswered ?? sent.at(-1)!;
     if (!isRefused || !(await this.#wasUnrivalled(message, revision))) return failure;
     // Only a leader that was cut off or frozen can be behind without knowing it.
-    if (!disturbances.isHeld(message.sentMs, Date.now())) this.untested = [PERMANENT_ERRORS];
+    const times = [message.sentMs, Date.now()] as const;
+    if (!disturbances.isHeld(...times) || !disturbances.isStruck(...times))
+      this.untested = [PERMANENT_ERRORS];
     return UNFOUNDED_CONFLICT;
   }
 

@@ -20,6 +20,8 @@ const WINDOW_MIN_MS = 20_000;
 const WINDOW_MARGIN_MS = 2_000;
 /** The latest ids are repeated, so that some repetitions reach another leader than the original. */
 const REPEATED_IDS = 40;
+/** One id in this many is the oldest that it has to know. */
+const OLDEST_EVERY = 10;
 /** After each fault, this many ids from the whole window are repeated, and those that came within that time of it. */
 const AT_A_FAULT = { ids: 10, withinMs: 1_000 };
 /** After the faults, this many ids from the whole window are repeated. */
@@ -59,6 +61,7 @@ class MessageIds implements Client {
   /** The acknowledged sequences that a later answer "duplicate" did not name. */
   readonly #unnamed = new Set<number>();
   #unanswered: Id | null = null;
+  #turns = 0;
   /** The ids that have not been repeated since the faults. */
   #unproved: Set<Id> | undefined;
 
@@ -215,7 +218,9 @@ class MessageIds implements Client {
 
   #next(): Id {
     const { prng } = this.#context;
-    const due = this.#dueAfterFault().shift();
+    const due =
+      this.#dueAfterFault().shift() ??
+      (++this.#turns % OLDEST_EVERY === 0 ? this.#known()[0] : undefined);
     if (due !== undefined) return due;
     const repeats = this.#ids.length > 0 && prng.chance('repeat', 1, 2);
     return repeats ? prng.pick('id', this.#ids.slice(-REPEATED_IDS)) : this.#add();

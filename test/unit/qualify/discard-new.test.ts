@@ -5,6 +5,7 @@ import { factsOfConfig } from '../../../src/qualify/config.js';
 import { misappliedLimits } from '../../../src/qualify/discard-new.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { Ledger, type Refused } from '../../../src/qualify/ledger.js';
+import { BATCH_ID } from '../../../src/qualify/publisher.js';
 import type { Sighting } from '../../../src/qualify/sightings.js';
 
 const SIZE = 1_000;
@@ -78,23 +79,45 @@ it.each([
   expect(found.obstacles.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
-it.each([
-  [0, true],
-  [5, false],
-])('one refusal in a fault, at %i of 5 messages, is doubtful: %s', (messages, hasDoubtful) => {
-  const message = Object.assign(new Ledger(0).add('a', SIZE, 1), { refusedMs: 1 });
-  const disturbances = new Disturbances();
-  disturbances.upset('kill', 0, true);
-  const facts = factsOfConfig({ name: 'S', discard: 'new', max_msgs: 5 });
-  const found = misappliedLimits({
-    messages: [message],
-    refused: [{ message, response: 'maximum messages exceeded' }],
-    subjectOf: () => 'a',
-    sightings: new Map([['n1', [{ first: 1, last: messages, messages, atMs: 0 }]]]),
-    periods: [{ facts, fromMs: 0, untilMs: Infinity }],
-    disturbances,
+/** Ten messages are refused at 20 s, while the replica reports this many on another subject. */
+function refusedAt(
+  messages: number,
+  configs: readonly object[],
+  { fields = {}, hasMarkers = false, disturbances = new Disturbances() } = {},
+): string {
+  const ledger = new Ledger(0);
+  const refused = Array.from({ length: 10 }, (): Refused => {
+    const message = Object.assign(ledger.add('a', SIZE, 20_000), { refusedMs: 20_000, ...fields });
+    return { message, response: 'maximum messages exceeded' };
   });
-  expect(found).toEqual({ obstacles: [], hasDoubtful });
+  const periods = configs.map((config, at) => ({
+    facts: factsOfConfig({ name: 'S', discard: 'new', ...config }),
+    fromMs: 5_000 * at,
+    untilMs: at + 1 < configs.length ? 5_000 * (at + 1) : Infinity,
+  }));
+  const sightings = new Map([['n1', [{ first: 1, last: messages, messages, atMs: 0 }]]]);
+  const history = { messages: ledger.messages, refused, subjectOf: () => 'a', sightings };
+  const found = misappliedLimits({ ...history, periods, disturbances }, hasMarkers);
+  if (found.obstacles.length > 0) return 'fails';
+  return found.hasDoubtful ? 'named' : 'passes';
+}
+
+it('refusals in spite of room are named if a fault, a marker or a replaced limit can explain them', () => {
+  const [five, disturbances] = [{ max_msgs: 5 }, new Disturbances()];
+  disturbances.upset('kill', 0, true);
+  expect([
+    refusedAt(5, [five]),
+    refusedAt(0, [five]),
+    refusedAt(0, [five], { disturbances }),
+    refusedAt(0, [five], { hasMarkers: true }),
+    refusedAt(5, [five, { max_msgs: 100 }]),
+  ]).toEqual(['passes', 'fails', 'named', 'named', 'named']);
+});
+
+it('a batch can be refused for a full subject that its commit does not have', () => {
+  const configs = [{ discard_new_per_subject: true, max_msgs_per_subject: 5 }];
+  const fields = { headers: { [BATCH_ID]: 'b' } };
+  expect([refusedAt(5, configs), refusedAt(5, configs, { fields })]).toEqual(['fails', 'passes']);
 });
 
 it('nothing counts while a fault is in effect', () => {

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { countsBy } from '../../../src/base/collections.js';
 import { createPrng } from '../../../src/base/prng.js';
+import { API_ERROR } from '../../../src/nats/assumptions.js';
 import type { Entrances } from '../../../src/qualify/entrances.js';
 import { Ledger } from '../../../src/qualify/ledger.js';
 import { Publisher } from '../../../src/qualify/publisher.js';
@@ -42,4 +43,14 @@ it('a response that is no JSON is noted, and refuses nothing', async () => {
   const publisher = new Publisher(admin as never, new Ledger(0), load, createPrng(1));
   await publisher.publish('s.a', 16);
   expect(publisher).toMatchObject({ hadMalformed: true, refused: [] });
+});
+
+it('only a message with an id can be in process', async () => {
+  const load = { subjects: ['s.a'], wildcards: [], rate: 20, sizes: [16] };
+  const json = (): unknown => ({ error: { code: 409, err_code: API_ERROR.messageIdInFlight } });
+  const admin = { connection: { request: () => Promise.resolve({ json }) } };
+  const publisher = new Publisher(admin as never, new Ledger(0), load, createPrng(1));
+  const message = await publisher.publish('s.a', 16);
+  await publisher.send('s.a', { 'Nats-Msg-Id': 'a' });
+  expect(publisher.refused).toMatchObject([{ message }]);
 });

@@ -79,7 +79,7 @@ it.each([
   expect(await symptomsOfRepeat({ disturbances, configs }, 2_000)).toEqual(symptoms);
 });
 
-it('the oldest and the newest id that a fault has met are repeated before the load ends', async () => {
+it('the load repeats the oldest id again and again, and the newest one that a fault has met', async () => {
   vi.useFakeTimers({ now: 100_000 });
   onTestFinished(() => void vi.useRealTimers());
   const disturbances = Object.assign(new Disturbances(), { areOn: true });
@@ -101,6 +101,6 @@ it('the oldest and the newest id that a fault has met are repeated before the lo
     vi.advanceTimersByTime(load!.everyMs);
   }
   const repeated = sent.filter((name, at) => sent.indexOf(name) < at);
-  expect(repeated).toEqual(expect.arrayContaining(['id-0', 'id-100']));
-  expect(repeated.length).toBeLessThan(20);
+  expect(repeated).toContain(sent[100]);
+  expect(sent.slice(0, 100).filter((name) => name === 'id-0')).toHaveLength(11);
 });
