@@ -13,8 +13,8 @@ import { proven } from './symptoms.js';
 export const PERMANENT_ERRORS = 'some errors of publishes';
 
 /** A response begins with its subject, which has no blanks. */
-const OF_A_BATCH = /atomic publish /;
-const INCOMPLETE = /batch is incomplete/;
+const OF_A_BATCH = 'atomic publish ';
+const INCOMPLETE = 'batch is incomplete';
 const UNMET_EXPECTATION = /wrong last (sequence|msg ID)|expected stream does not match/;
 
 /** `doubtful`: its stream does not explain it, but the servers' own state may, such as their storage. */
@@ -62,9 +62,9 @@ function judge({ message, response }: Refused, configs: readonly Json[], known: 
   const isTooLarge = configs.some(
     (each) => exceedsSize(message, each) || exceedsBytes(message, each),
   );
-  if (OF_A_BATCH.test(response)) {
+  if (response.includes(OF_A_BATCH)) {
     if (!isInBatch(message)) return 'impossible';
-    return INCOMPLETE.test(response) && (isTooLarge || !known.isCalm) ? 'possible' : 'doubtful';
+    return response.includes(INCOMPLETE) && (isTooLarge || !known.isCalm) ? 'possible' : 'doubtful';
   }
   if (FULL_REFUSAL.test(response))
     return configs.some((each) => exceedsBytes(message, each) || canBeFull(each, response, known))

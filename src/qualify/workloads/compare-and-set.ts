@@ -237,8 +237,8 @@ class CompareAndSet implements Client {
     const { message, failure, isRefused } = unanswered ?? sent.at(-1)!;
     if (!isRefused || !(await this.#wasUnrivalled(message, revision))) return failure;
     // Only a leader that was cut off or frozen can be behind without knowing it.
-    const times = [message.sentMs, Date.now()] as const;
-    if (!disturbances.isHeld(...times) || !disturbances.isStruck(...times))
+    const [fromMs, untilMs] = [message.sentMs, Date.now()];
+    if (!disturbances.isHeld(fromMs, untilMs) || !disturbances.isStruck(fromMs, untilMs))
       this.untested = [PERMANENT_ERRORS];
     return UNFOUNDED_CONFLICT;
   }
