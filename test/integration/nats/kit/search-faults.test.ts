@@ -258,7 +258,7 @@ function testOf(given: Omit<Case, 'says'>): SearchedTest {
       await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
     if (sends === 'a request first') await nats.request('ask', IDS[0]);
     // A late reply would repeat its request, and some services would fail without a fault.
-    const patience = isFirst ? { timeout: '30s' } : {};
+    const patience = nats.armed === null ? { timeout: '30s' } : {};
     if (sends === 'requests') for (const id of ids) await nats.request('ask', id, patience);
     else await jobs.publish(ids.map((body) => ({ subject: 'jobs.a', body })));
     await settle(nats, isFirst ? undefined : given.stall);
