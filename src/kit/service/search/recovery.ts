@@ -244,6 +244,6 @@ function latestOf(timesMs: readonly number[]): number | null {
   return past.length === 0 ? null : maxOf(past);
 }
 
-function sourceNameOf({ stream, subscription, subject }: Step): string {
+export function sourceNameOf({ stream, subscription, subject }: Step): string {
   return stream ?? withoutIds(subscription ?? subject);
 }

@@ -1,7 +1,7 @@
 /** Finds the instance that stands by while another does the work. It may still answer health checks, or watch a lease. */
 import { groupBy } from '../../../base/collections.js';
 import { INPUTS, type TimedStep } from '../proxy/traffic.js';
-import { withoutIds } from './sites.js';
+import { sourceNameOf } from './recovery.js';
 
 /** Fewer messages of a kind can have reached one instance by chance. */
 const WORK_MIN = 3;
@@ -32,6 +32,6 @@ function byKindOfWork(steps: readonly TimedStep[]): Map<string, TimedStep[]> {
   );
 }
 
-function kindOf({ kind, stream, subscription, subject }: TimedStep): string {
-  return `${kind} ${stream ?? withoutIds(subscription ?? subject)}`;
+function kindOf(step: TimedStep): string {
+  return `${step.kind} ${sourceNameOf(step)}`;
 }
