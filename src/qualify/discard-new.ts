@@ -127,9 +127,9 @@ function takenWithoutRoom(history: History): Obstacle[] {
 }
 
 /** Returns the most that a stream can have taken between a report and a time. */
-function additionsIn(
+export function additionsIn(
   messages: readonly Published[],
-  { subjectOf }: History,
+  { subjectOf }: Pick<History, 'subjectOf'>,
 ): (report: Pick<Sighting, 'last'>, untilMs: number) => { messages: number; bytes: number } {
   const timesMs = messages.map(({ sentMs }) => sentMs);
   const upTo = prefixesOf(messages);

@@ -4,7 +4,7 @@ import { counted, grouped } from '../base/text.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { Published, Refused } from './ledger.js';
 import type { Copy } from './losses.js';
-import { EXPECTED_REVISION } from './publisher.js';
+import { EXPECTED_REVISION, type Publisher } from './publisher.js';
 import type { Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
@@ -55,6 +55,29 @@ export function falseDuplicates(refused: readonly Refused[], seqOf: Seen['seqOf'
     const what = `${counted(amount, 'new message')} that it called a duplicate`;
     return `it lacks ${what}, the first on ${message.subject}`;
   });
+}
+
+/** Clients reject an acknowledgement without a stream, and count on the flag of a duplicate. */
+export function wrongAcknowledgements(
+  { namedStreams, unflagged }: Pick<Publisher, 'namedStreams' | 'unflagged'>,
+  stream: string,
+): Obstacle[] {
+  const others = [...namedStreams].filter(([name]) => name !== stream);
+  const amount = sumOf(others, ([, count]) => count);
+  const text = `it has not named itself in ${counted(amount, 'acknowledgement')}`;
+  const misnamed: Obstacle = {
+    symptom: 'misreported',
+    amount,
+    parts: ['names'],
+    isFinal: true,
+    text,
+  };
+  return [
+    ...(amount === 0 ? [] : [misnamed]),
+    ...proven('misreported', 'flags', unflagged, (seq, count) => {
+      return `it has acknowledged ${counted(count, 'duplicate')} as new, the first as ${grouped(seq)}`;
+    }),
+  ];
 }
 
 /**

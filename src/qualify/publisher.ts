@@ -5,7 +5,12 @@ import type { Prng } from '../base/prng.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
+import {
+  headersOf,
+  publishOnce,
+  type PublishedText,
+  type Stored,
+} from '../nats/jetstream/publish.js';
 import { apiErrorOf, isMalformed, isTransient } from '../nats/jetstream/requests.js';
 import type { Entrance, Entrances, Route } from './entrances.js';
 import { filled, isOpenEnded, FULL_REFUSAL } from './config.js';
@@ -93,6 +98,10 @@ export class Publisher {
   readonly refused: Refused[] = [];
   /** Whether a response could not be read. Its message may be stored. */
   hadMalformed = false;
+  /** How many acknowledgements have named each stream. */
+  readonly namedStreams = new Map<string, number>();
+  /** The sequences of messages whose repetitions were acknowledged with them, and not called duplicates. */
+  readonly unflagged: number[] = [];
   #published = 0;
   lastError = 'no response';
 
@@ -264,11 +273,7 @@ export class Publisher {
     const text = this.#textOf(message);
     const sent = { message, failure: null, isConflict: false, duplicateOf: null };
     try {
-      const { seq, isDuplicate } = await publishOnce(
-        this.#admin.connection,
-        text,
-        ANSWER_WITHIN_MS,
-      );
+      const { seq, isDuplicate } = await this.#request(this.#admin.connection, text);
       if (isDuplicate && headers[MESSAGE_ID] === undefined) {
         this.#refuse(message, DUPLICATE, true);
         return { ...sent, failure: WITHOUT_ID };
@@ -283,6 +288,11 @@ export class Publisher {
         this.#refuse(message, DUPLICATE, this.#sameId(message).length === 0);
         return { ...sent, duplicateOf: seq };
       }
+      if (this.#repeats(message, seq)) {
+        this.unflagged.push(seq);
+        this.#refuse(message, DUPLICATE);
+        return { ...sent, duplicateOf: seq };
+      }
       this.#ledger.acknowledge(message, seq);
       return sent;
     } catch (error) {
@@ -295,10 +305,23 @@ export class Publisher {
     }
   }
 
+  async #request(connection: Entrance, text: PublishedText): Promise<Stored> {
+    const stored = await publishOnce(connection, text, ANSWER_WITHIN_MS);
+    this.namedStreams.set(stored.stream, (this.namedStreams.get(stored.stream) ?? 0) + 1);
+    return stored;
+  }
+
   #refuse(message: Published, response: string, isOriginal = false): void {
     message.isRejected = true;
     message.refusedMs = Date.now();
     this.refused.push({ message, response, isOriginal });
+  }
+
+  /** Whether an earlier message with its id was acknowledged with this sequence. */
+  #repeats(message: Published, seq: number): boolean {
+    if (message.headers?.[MESSAGE_ID] === undefined || !this.#ledger.acknowledged.has(seq))
+      return false;
+    return this.#sameId(message).some((other) => other.seq === seq);
   }
 
   /** The earlier messages with its id. */
@@ -337,7 +360,7 @@ export class Publisher {
     if (server !== undefined) message.through = server;
     const text = this.#textOf(message);
     try {
-      const { seq, isDuplicate } = await publishOnce(connection, text, ANSWER_WITHIN_MS);
+      const { seq, isDuplicate } = await this.#request(connection, text);
       if (isDuplicate) {
         this.lastError = WITHOUT_ID;
         this.#refuse(message, DUPLICATE, true);

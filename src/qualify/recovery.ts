@@ -3,16 +3,16 @@
  * returns what stood in its way; null: nothing did.
  */
 import pLimit from 'p-limit';
-import { getOrInsert, pushAll } from '../base/collections.js';
+import { getOrInsert, maxOf, pushAll } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
 import { objectOf } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { passes } from '../io/waits.js';
 import { POLL_MS } from '../testbed/monitor.js';
-import { limitOf } from './config.js';
+import { FULL_REFUSAL, limitOf } from './config.js';
 import type { Entrance, Entrances } from './entrances.js';
 import { otherAnswer } from './other-answers.js';
-import type { Published } from './ledger.js';
+import { SIZE_MIN, type Published } from './ledger.js';
 import { RECORD_BYTES_MAX } from './limits.js';
 import type { Way } from './publisher.js';
 import { Replicas } from './replicas.js';
@@ -36,6 +36,8 @@ const SERIES = {
 };
 /** After this many attempts that a stream took in part, one that is shorter than a series proves nothing. */
 const PARTLY_TAKEN_MAX = 3;
+/** More of the smallest messages than fit the room that the check of its load leaves. */
+const UNTIL_FULL = 50;
 /** Steps of a workload in a row. One that fails one in 10 takes them once in 200 attempts. */
 const STEPS_IN_A_ROW = 50;
 /** After a failed step, a series is this many times as long, so that no retry passes by luck. */
@@ -134,6 +136,30 @@ export class Recovery {
       });
       if (sent.some(({ seq }) => seq !== null)) partlyTaken.push(obstacle);
       return obstacle;
+    };
+    return await this.#watch.until(
+      () => this.#watch.orUnavailable(attempt()),
+      () => 0,
+    );
+  }
+
+  /** Waits until a message for which it may lack room is refused as full, or a row of them is stored. */
+  async answerWhenFull(): Promise<Obstacle | null> {
+    const { origin, publisher } = this.#stream;
+    const { sizeMax, mayBeFull } = new Room(this.#stream);
+    if (origin !== null || !mayBeFull) return null;
+    const size = maxOf([SIZE_MIN, ...publisher.acceptedSizes.filter((each) => each <= sizeMax)]);
+    const draft = { subject: publisher.subjects[0]!, size };
+    const attempt = async (): Promise<Obstacle | null> => {
+      if (await new Room(this.#stream).takesNow(draft, this.#options.admin)) return null;
+      for (let left = UNTIL_FULL; left > 0; left--) {
+        const { seq } = await publisher.publish(draft.subject, size);
+        if (seq !== null) continue;
+        if (FULL_REFUSAL.test(publisher.lastError)) return null;
+        const text = `it neither takes a message nor refuses it as full (${publisher.lastError})`;
+        return await this.#watch.unavailable(text, { parts: ['refusals'], amount: THOUSANDTHS });
+      }
+      return null;
     };
     return await this.#watch.until(
       () => this.#watch.orUnavailable(attempt()),

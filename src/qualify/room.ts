@@ -8,6 +8,7 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { discardsOld } from '../verify/retention.js';
 import { factsOfConfig, FULL, FULL_REFUSAL, limitOf, mayRefuse, refusingLimits } from './config.js';
 import type { Usage } from './config.js';
+import { additionsIn } from './discard-new.js';
 import { bytesOf, type Published } from './ledger.js';
 import {
   configsIn,
@@ -17,7 +18,7 @@ import {
   type LimitPeriod,
 } from './limits.js';
 import type { Draft } from './publisher.js';
-import { reportsIn } from './sightings.js';
+import { reportsIn, type Report } from './sightings.js';
 import type { TestedStream } from './stream.js';
 
 /** More than the payload and the headers of any message of a workload. */
@@ -90,6 +91,11 @@ export class Room {
       else if (await hasRoom(fresh)) fitting.push(fresh);
     }
     return fitting;
+  }
+
+  /** Whether its reports leave room for a message. Errors: timeout, originRefused. */
+  async takesNow(draft: Draft, admin: JetStreamAdmin): Promise<boolean> {
+    return this.takes(draft, await admin.stateWith(this.#stream.name, this.#storedAs(draft)));
   }
 
   /**
@@ -195,7 +201,7 @@ export class Room {
     return fromMs;
   }
 
-  /** The messages that it has refused as full, while some replica reported too little room for them. */
+  /** The messages that it has refused as full, while some replica can have lacked room for them. */
   get rightlyRefused(): Set<Published> {
     const { publisher, ledger, watch, subjectOf, hasMarkers } = this.#stream;
     const counts = new Map<string | null, number>();
@@ -207,8 +213,23 @@ export class Room {
     });
     const periods = this.#stream.periods(Infinity);
     const reportsAt = reportsIn(watch.sightings);
+    const addedTo = additionsIn(
+      ledger.messages.filter(({ seq }) => seq !== null),
+      { subjectOf },
+    );
+    /** The replica that is furthest also has what was stored since its report. */
+    const fillsAt = (atMs: number): Pick<Report, 'messages' | 'bytes'>[] => {
+      const reports = reportsAt(atMs);
+      const last = maxOf([0, ...reports.map((each) => each.last)]);
+      const added = addedTo({ last }, atMs);
+      return reports.map((each) =>
+        each.last < last
+          ? each
+          : { messages: each.messages + added.messages, bytes: (each.bytes ?? 0) + added.bytes },
+      );
+    };
     const lackedRoom = ({ id, sentMs, size }: Published): boolean =>
-      [{ messages: 0, bytes: 0 }, ...reportsAt(sentMs)].some(({ messages, bytes = 0 }) => {
+      [{ messages: 0, bytes: 0 }, ...fillsAt(sentMs)].some(({ messages, bytes = 0 }) => {
         const stored = (earlier[id] ?? 0) + Number(hasMarkers);
         const ofMessage = size + RECORD_BYTES_MAX;
         const usage = {

@@ -83,12 +83,16 @@ export function goneAt(seqs: readonly number[], own: readonly Sighting[]): numbe
   const times = seqs.map(() => Infinity);
   let begin = Infinity;
   for (let at = own.length - 1; at >= 0; at--) {
-    const { first, last, messages } = own[at]!;
-    begin = Math.min(begin, messages === 0 ? last + 1 : first);
+    begin = Math.min(begin, beginOf(own[at]!));
     const next = own[at + 1];
     if (next !== undefined) times.fill(next.atMs, 0, countBelow(seqs, begin));
   }
   return times;
+}
+
+/** The lowest sequence that a copy can hold. */
+export function beginOf({ first, last, messages }: Report): number {
+  return messages === 0 ? last + 1 : first;
 }
 
 /** @param seqs  in rising order */

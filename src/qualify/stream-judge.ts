@@ -10,7 +10,12 @@ import { FULL_REFUSAL, hasSources, isQueue, limitOf } from './config.js';
 import { misappliedLimits } from './discard-new.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
-import { copiedRefusals, falseDuplicates, storedRefusals } from './misreports.js';
+import {
+  copiedRefusals,
+  falseDuplicates,
+  storedRefusals,
+  wrongAcknowledgements,
+} from './misreports.js';
 import { judgeRefusals, PERMANENT_ERRORS } from './refusals.js';
 import { outagesOf } from './outages.js';
 import { pausesOf } from './pauses.js';
@@ -18,6 +23,7 @@ import { stallLimitOf } from './stall-limits.js';
 import { isExplained } from './places.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
+import { hasReturned } from './returns.js';
 import { Room } from './room.js';
 import { exceededLimits, impossibleReports, lateExpiries } from './running-reports.js';
 import {
@@ -49,6 +55,7 @@ import {
   INFO,
   LIFTED,
   OLD_CONNECTIONS,
+  RETURNS,
   SKIPPABLE,
   UNCONFIRMED,
   UNFINISHED_SCALING,
@@ -168,7 +175,8 @@ export class StreamJudge {
       await this.#step();
       if (writers.length > 0) await this.#auditWithinLimits(writers);
     } else if (writers.length > 0) untested.push('the workloads within the limits');
-    this.#passed(await this.#recovery.loadWithinLimits());
+    if (this.#passed(await this.#recovery.loadWithinLimits()))
+      this.#passed(await this.#recovery.answerWhenFull());
   }
 
   /** Only a later message shows that every replica has come to their last request. */
@@ -336,7 +344,7 @@ export class StreamJudge {
       ]);
     pushAll(this.#obstacles, [
       ...this.#recovery.refusedByLimits,
-      ...this.#wrongRefusals(),
+      ...this.#wrongResponses(),
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#wrongUnderLoad(),
@@ -355,6 +363,8 @@ export class StreamJudge {
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push(UNFINISHED_SCALING);
     if (this.#options.entrances.hadUnexplainedBreak) this.stream.untested.push(OLD_CONNECTIONS);
+    if (origin === null && hasReturned(copies, this.stream.watch.sightings))
+      this.stream.untested.push(RETURNS);
     if (this.stream.watch.hasFormerReplica) this.stream.untested.push(DEPARTED);
     if (seen !== null && !this.#owesSeries && !keepsAny(seen, this.stream))
       this.stream.untested.push(EMPTIED);
@@ -446,7 +456,7 @@ export class StreamJudge {
   }
 
   /** A copy has the publisher of its origin, and refuses nothing to it. */
-  #wrongRefusals(): Obstacle[] {
+  #wrongResponses(): Obstacle[] {
     const { origin, mayHoldMarkers, ledger, publisher, subjectOf, watch, untested } = this.stream;
     if (origin !== null) return [];
     const history = {
@@ -463,7 +473,10 @@ export class StreamJudge {
     ];
     if (publisher.hadMalformed || found.some(({ hasDoubtful }) => hasDoubtful))
       untested.push(PERMANENT_ERRORS);
-    return found.flatMap(({ obstacles }) => obstacles);
+    return [
+      ...found.flatMap(({ obstacles }) => obstacles),
+      ...wrongAcknowledgements(publisher, this.stream.name),
+    ];
   }
 
   #catchUp(): Promise<Obstacle | null> {

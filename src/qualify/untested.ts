@@ -64,6 +64,7 @@ export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const CALM_WORK = 'some work without a fault';
 export const SLOW_FAULT = 'some checks during a fault';
 export const OLD_CONNECTIONS = 'old connections';
+export const RETURNS = 'lasting removals';
 export const UNCONFIRMED = 'a difference in one reading';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
@@ -110,6 +111,7 @@ const REMARKS = new Map([
   ],
   [OLD_CONNECTIONS, ' (one broke while its server was running)'],
   [PERMANENT_ERRORS, ' (they were permanent, and no limit of the stream explains them)'],
+  [RETURNS, ' (messages came back that every replica had dropped)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed or fell behind without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
@@ -146,6 +148,7 @@ export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   [CALM_WORK, 'work failed, paused or fell behind without a fault'],
   [OLD_CONNECTIONS, 'a connection broke while its server was running'],
   [PERMANENT_ERRORS, 'a publish got a permanent error that no limit explains'],
+  [RETURNS, 'messages came back that every replica had dropped'],
   [UNCONFIRMED, 'one reading showed a difference'],
   [MIXED_WORK, 'work failed, fell behind or was not tried between two upgrades'],
   [OUTAGES.failing, 'work failed, paused or fell behind in an outage'],

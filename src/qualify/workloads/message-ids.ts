@@ -86,9 +86,12 @@ class MessageIds implements Client {
     const twice = this.#ids.flatMap((id) => this.#storedTwice(id, seen));
     const isBeyond = (seq: number): boolean =>
       seen.held.size > 0 && seen.copies.every(({ upTo }) => upTo === Infinity) && seq > last;
-    const absent = this.#ids.flatMap(({ attempts, named }) =>
-      [...named].filter((seq) => isBeyond(seq) || excludes(seen, seq, attempts)),
-    );
+    const wrongIn = ({ attempts, named }: Id): number[] =>
+      [...named].filter((seq) => isBeyond(seq) || excludes(seen, seq, attempts));
+    const isStored = ({ attempts: [first] }: Id): boolean =>
+      first !== undefined && seen.seqOf(first) !== null;
+    const absent = this.#ids.filter((id) => !isStored(id)).flatMap(wrongIn);
+    const misplaced = this.#ids.filter(isStored).flatMap(wrongIn);
     return [
       ...proven('duplicated', 'message ids', twice, ([first, second], amount) => {
         const example = `the first is ${grouped(first)} as ${grouped(second)}`;
@@ -111,6 +114,10 @@ class MessageIds implements Client {
           return `it called ${counted(amount, 'message id')} a duplicate before it had stored it: ${example}`;
         },
       ),
+      ...proven('misreported', 'originals', misplaced, (seq, amount) => {
+        const what = `${counted(amount, 'duplicate')} the sequence of another message`;
+        return `it gave ${what}, the first is ${grouped(seq)}`;
+      }),
       ...proven('misreported', 'duplicates', [...this.#unnamed], (seq, amount) => {
         const what = `${counted(amount, 'stored message')} a duplicate without its sequence`;
         return `it called ${what}, the first is ${grouped(seq)}`;

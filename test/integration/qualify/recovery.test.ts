@@ -540,6 +540,21 @@ it('a sample within the limits does not pass by luck after three with unanswered
   expect((await recovery.loadWithinLimits())?.symptom).toBe('unavailable');
 });
 
+it.each([
+  [10, 'maximum messages exceeded (10077)', undefined],
+  [10, 'no response', 'unavailable'],
+  [10, 'JetStream system temporarily unavailable (10008)', 'unavailable'],
+  [5, 'no response', undefined],
+])('a stream for 10 messages holds %i, and a publish gets %s', async (messages, error, symptom) => {
+  const { stream, recovery, admin } = await afterFaults({ discard: 'new', max_msgs: 10 });
+  const { ledger, publisher } = stream;
+  const [message] = Array.from({ length: 11 }, () => ledger.add('S', 16, Date.now()));
+  admin.stateWith = () => Promise.resolve({ messages });
+  vi.spyOn(publisher, 'publish').mockResolvedValue(message!);
+  publisher.lastError = error;
+  expect((await recovery.answerWhenFull())?.symptom).toBe(symptom);
+});
+
 /** Reads from a subject with that many messages. */
 function holding(count: number): JetStreamAdmin['messageFrom'] {
   return (_, seq) => Promise.resolve(seq > count ? null : ({ seq } as StoredMessage));

@@ -4,6 +4,7 @@ import { createPrng } from '../../../src/base/prng.js';
 import { API_ERROR } from '../../../src/nats/assumptions.js';
 import type { Entrances } from '../../../src/qualify/entrances.js';
 import { Ledger } from '../../../src/qualify/ledger.js';
+import { wrongAcknowledgements } from '../../../src/qualify/misreports.js';
 import { Publisher } from '../../../src/qualify/publisher.js';
 
 function subjectsOf(wildcards: readonly string[]): string[] {
@@ -53,4 +54,21 @@ it('only a message with an id can be in process', async () => {
   const message = await publisher.publish('s.a', 16);
   await publisher.send('s.a', { 'Nats-Msg-Id': 'a' });
   expect(publisher.refused).toMatchObject([{ message }]);
+});
+
+it.each([
+  ['as a duplicate', { stream: 'S', seq: 1, duplicate: true }, []],
+  ['with a new sequence', { stream: 'S', seq: 2 }, []],
+  ['with the old sequence, as new', { stream: 'S', seq: 1 }, ['flags']],
+  ['with an empty stream', { stream: '', seq: 2 }, ['names']],
+  ['by another stream', { stream: 'T', seq: 1, duplicate: true }, ['names']],
+])('a repeated id is acknowledged %s', async (_, second, parts) => {
+  const load = { subjects: ['s.a'], wildcards: [], rate: 20, sizes: [16] };
+  const answers = [{ stream: 'S', seq: 1 }, second];
+  const admin = { connection: { request: () => Promise.resolve({ json: () => answers.shift() }) } };
+  const ledger = new Ledger(0);
+  const publisher = new Publisher(admin as never, ledger, load, createPrng(1));
+  while (answers.length > 0) await publisher.send('s.a', { 'Nats-Msg-Id': 'a' });
+  expect(wrongAcknowledgements(publisher, 'S').flatMap((each) => each.parts)).toEqual(parts);
+  expect(ledger.messages.filter(({ seq }) => seq === 1)).toHaveLength(1);
 });

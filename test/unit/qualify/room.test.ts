@@ -42,3 +42,25 @@ it.each([
     expect(new Room(stream as unknown as TestedStream).fullFromMs).toBe(fromMs);
   },
 );
+
+it.each([
+  ['the two that came since its report fill it', [2], 1],
+  ['only a stale report would be full with them', [2, 4], 0],
+])('a stream of three messages refuses one, and %s', (_, lasts, count) => {
+  const ledger = new Ledger(0);
+  for (const seq of [1, 2, 3, 4]) ledger.acknowledge(ledger.add('a', 16, seq), seq);
+  const message = ledger.add('a', 16, 5);
+  const reports = lasts.map(
+    (last) => [last, [{ first: last, last, messages: 1, atMs: 2 }]] as const,
+  );
+  const config = { discard: 'new', max_msgs: 3 };
+  const stream = {
+    ledger,
+    hasMarkers: false,
+    periods: () => [{ facts: { config }, fromMs: 0, untilMs: Infinity }],
+    publisher: { refused: [{ message, response: 'maximum messages exceeded' }] },
+    subjectOf: () => 'a',
+    watch: { sightings: new Map(reports) },
+  };
+  expect(new Room(stream as unknown as TestedStream).rightlyRefused.size).toBe(count);
+});

@@ -104,3 +104,23 @@ it('the load repeats the oldest id again and again, and the newest one that a fa
   expect(repeated).toContain(sent[100]);
   expect(sent.slice(0, 100).filter((name) => name === 'id-0')).toHaveLength(11);
 });
+
+it.each([
+  ['is stored', 1, 'misreported'],
+  ['is not', null, 'lost'],
+])('a duplicate names another message, and its original %s', async (_, seq, symptom) => {
+  const answers = [
+    { message: { id: 0, seq, sentMs: 0, isRejected: seq === null }, duplicateOf: null },
+    { message: { id: 1, seq: null, sentMs: 0 }, duplicateOf: 2 },
+  ];
+  const client = messageIds.clientOf({
+    configs: () => [{}],
+    periods: () => [],
+    disturbances: { areOn: true },
+    prng: { chance: () => true, pick: (_: string, [first]: unknown[]) => first },
+    publisher: { send: () => ({ ...answers.shift(), failure: null }), nextSubject: () => 'a' },
+  } as never);
+  while (answers.length > 0) await client.load!.step();
+  const seen = { held: new Map([[2, null]]), copies: [], seqOf: (each: Published) => each.seq };
+  expect(await client.audit(seen as never)).toMatchObject([{ symptom, parts: ['originals'] }]);
+});
