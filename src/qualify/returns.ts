@@ -2,8 +2,15 @@
 import type { Copy } from './losses.js';
 import { beginOf, countBelow, type Sighting, type Sightings } from './sightings.js';
 
-export function hasReturned(copies: readonly Copy[], sightings: Sightings): boolean {
-  const rules = copies.map(({ server }) => dropsIn(sightings.get(server) ?? []));
+/** @param readMs  when the reading of those copies began */
+export function hasReturned(
+  copies: readonly Copy[],
+  sightings: Sightings,
+  readMs: number,
+): boolean {
+  const rules = copies.map(({ server }) =>
+    dropsIn((sightings.get(server) ?? []).filter(({ atMs }) => atMs < readMs)),
+  );
   // A stream that has lost everything gives its sequences to later messages.
   return copies.some(({ held }) =>
     [...held].some(([seq, message]) =>

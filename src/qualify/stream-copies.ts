@@ -61,6 +61,8 @@ export interface Reading {
   readonly hasInfo: boolean;
   /** When the last copy had been read, in milliseconds since 1970. */
   readonly endMs: number;
+  /** When it began. */
+  readonly readMs: number;
 }
 
 interface ReadOptions {
@@ -143,7 +145,7 @@ export class StreamCopies {
     const unmarked = copies.map((copy) => ({ ...copy, markers: new Map<number, string>() }));
     const excess = isCurrent ? this.#excessIn(unmarked, readMs) : [];
     const hasInfo = copies.some((copy) => Array.isArray(copy.infoFlaws) || 'wrongLast' in copy);
-    return { check, checked, copies, flaws, excess, failures, hasInfo, endMs: Date.now() };
+    return { check, checked, copies, flaws, excess, failures, hasInfo, readMs, endMs: Date.now() };
   }
 
   /** Reads it before its origin is read, and while limits can hold it back. */

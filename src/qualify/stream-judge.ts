@@ -363,7 +363,7 @@ export class StreamJudge {
     if (!works) this.stream.untested.push(SKIPPABLE.afterStall);
     if (this.stream.revisions.hasUnfinishedScaling) this.stream.untested.push(UNFINISHED_SCALING);
     if (this.#options.entrances.hadUnexplainedBreak) this.stream.untested.push(OLD_CONNECTIONS);
-    if (origin === null && hasReturned(copies, this.stream.watch.sightings))
+    if (origin === null && hasReturned(copies, this.stream.watch.sightings, reading.readMs))
       this.stream.untested.push(RETURNS);
     if (this.stream.watch.hasFormerReplica) this.stream.untested.push(DEPARTED);
     if (seen !== null && !this.#owesSeries && !keepsAny(seen, this.stream))

@@ -8,6 +8,7 @@ it.each([
   ['the other replica always had it', [1, 6, 6, 1], [1, 1, 1, 1], 0, false],
   ['a single report lacked it', [1, 6, 1, 1], [1, 6, 6, 6], 0, false],
   ['both began with it', [1, 5, 5, 5], [1, 5, 5, 5], 0, false],
+  ['both dropped it after the reading', [1, 1, 1, 6, 6, 6], [1, 1, 1, 6, 6, 6], 0, false],
   ['it was stored after those reports', [1, 6, 6, 1], [1, 6, 6, 1], 3, false],
 ])('message 5 is held, and %s', (_, one, other, acknowledgedMs, isBack) => {
   const reportsOf = (firsts: number[]) =>
@@ -17,5 +18,5 @@ it.each([
     { server: 'n2', held: new Map() },
   ] as unknown as Copy[];
   const sightings = new Map(Object.entries({ n1: reportsOf(one), n2: reportsOf(other) }));
-  expect(hasReturned(copies, sightings)).toBe(isBack);
+  expect(hasReturned(copies, sightings, 4)).toBe(isBack);
 });
