@@ -51,6 +51,12 @@ export function misappliedLimits(history: History, hasMarkers = false): Refusals
   };
 }
 
+/** Whether it has refused messages as full, and none that was sent since this time. */
+export function wasFullOnlyBefore(atMs: number, refused: readonly Refused[]): boolean {
+  const full = refused.filter(({ response }) => FULL_REFUSAL.test(response));
+  return full.length > 0 && full.every(({ message }) => message.sentMs < atMs);
+}
+
 /** @param sinceMsOf  the limits since that time count */
 function refusedWithRoom(history: History, sinceMsOf: (message: Published) => number): Published[] {
   const { messages, refused } = history;

@@ -36,8 +36,8 @@ const SERIES = {
 };
 /** After this many attempts that a stream took in part, one that is shorter than a series proves nothing. */
 const PARTLY_TAKEN_MAX = 3;
-/** More of the smallest messages than fit the room that the check of its load leaves. */
-const UNTIL_FULL = 50;
+/** Messages in a row. No more than 25 fit the room that the check of its load leaves. */
+const WHILE_FULL = 50;
 /** Steps of a workload in a row. One that fails one in 10 takes them once in 200 attempts. */
 const STEPS_IN_A_ROW = 50;
 /** After a failed step, a series is this many times as long, so that no retry passes by luck. */
@@ -143,21 +143,26 @@ export class Recovery {
     );
   }
 
-  /** Waits until a message for which it may lack room is refused as full, or a row of them is stored. */
-  async answerWhenFull(): Promise<Obstacle | null> {
+  /**
+   * Waits until it has stored or refused as full each of a row of messages for which it may lack room.
+   * A subject of the load and a new one can meet different limits.
+   */
+  async answersWhenFull(): Promise<Obstacle | null> {
     const { origin, publisher } = this.#stream;
     const { sizeMax, mayBeFull } = new Room(this.#stream);
     if (origin !== null || !mayBeFull) return null;
     const size = maxOf([SIZE_MIN, ...publisher.acceptedSizes.filter((each) => each <= sizeMax)]);
-    const draft = { subject: publisher.subjects[0]!, size };
+    const subjects = [() => publisher.subjects[0]!, () => publisher.nextSubject(true)];
     const attempt = async (): Promise<Obstacle | null> => {
-      if (await new Room(this.#stream).takesNow(draft, this.#options.admin)) return null;
-      for (let left = UNTIL_FULL; left > 0; left--) {
-        const { seq } = await publisher.publish(draft.subject, size);
-        if (seq !== null) continue;
-        if (FULL_REFUSAL.test(publisher.lastError)) return null;
-        const text = `it neither takes a message nor refuses it as full (${publisher.lastError})`;
-        return await this.#watch.unavailable(text, { parts: ['refusals'], amount: THOUSANDTHS });
+      for (const next of subjects) {
+        if (await new Room(this.#stream).takesNow({ subject: next(), size }, this.#options.admin))
+          continue;
+        for (let left = WHILE_FULL; left > 0; left--) {
+          const { seq } = await publisher.publish(next(), size);
+          if (seq !== null || FULL_REFUSAL.test(publisher.lastError)) continue;
+          const text = `it neither takes a message nor refuses it as full (${publisher.lastError})`;
+          return await this.#watch.unavailable(text, { parts: ['refusals'], amount: THOUSANDTHS });
+        }
       }
       return null;
     };

@@ -7,7 +7,7 @@ import { Backlog } from './backlog.js';
 import type { Checked } from './check.js';
 import { DATA_SYMPTOMS } from './differences.js';
 import { FULL_REFUSAL, hasSources, isQueue, limitOf } from './config.js';
-import { misappliedLimits } from './discard-new.js';
+import { misappliedLimits, wasFullOnlyBefore } from './discard-new.js';
 import { Doubts } from './doubts.js';
 import { LastLook } from './last-look.js';
 import {
@@ -59,6 +59,7 @@ import {
   SKIPPABLE,
   UNCONFIRMED,
   UNFINISHED_SCALING,
+  WHEN_FULL,
 } from './untested.js';
 import type { Client, Seen } from './workloads/workload.js';
 
@@ -176,7 +177,7 @@ export class StreamJudge {
       if (writers.length > 0) await this.#auditWithinLimits(writers);
     } else if (writers.length > 0) untested.push('the workloads within the limits');
     if (this.#passed(await this.#recovery.loadWithinLimits()))
-      this.#passed(await this.#recovery.answerWhenFull());
+      this.#passed(await this.#recovery.answersWhenFull());
   }
 
   /** Only a later message shows that every replica has come to their last request. */
@@ -473,6 +474,8 @@ export class StreamJudge {
     ];
     if (publisher.hadMalformed || found.some(({ hasDoubtful }) => hasDoubtful))
       untested.push(PERMANENT_ERRORS);
+    if (wasFullOnlyBefore(history.disturbances.lastUpsetMs, publisher.refused))
+      untested.push(WHEN_FULL);
     return [
       ...found.flatMap(({ obstacles }) => obstacles),
       ...wrongAcknowledgements(publisher, this.stream.name),

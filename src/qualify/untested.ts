@@ -23,6 +23,7 @@ import { PERMANENT_ERRORS } from './refusals.js';
 import type { StreamsSummary } from './run.js';
 import { WAITING_PULL } from './workloads/consumer.js';
 import { WORKLOADS } from './workloads/list.js';
+import { IDS_AT_ONCE } from './workloads/message-ids.js';
 import { MARKER_EXPIRY } from './workloads/time-to-live.js';
 
 const NAMES_SHOWN = 3;
@@ -49,7 +50,7 @@ const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
 const SKIPPED = 'skips by consumers';
 const EARLY_LOSS = 'early losses and extra messages';
-const WHEN_FULL = 'the refusals';
+export const WHEN_FULL = 'the refusals';
 const REPEATED = 'redeliveries';
 const CONSUMER_KEY = "the consumers' ";
 export const SEVERAL_BLOCKS = 'several storage blocks';
@@ -98,7 +99,7 @@ const REMARKS = new Map([
   [DEPOSING, ' (no leader that was cut off came back after another was elected)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
-  [WHEN_FULL, ' (no publish was refused as full)'],
+  [WHEN_FULL, ' (no publish was refused as full since the last fault)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [CALM_WORK, ' (it failed, paused or fell behind for a time, without making a stall)'],
   [
@@ -111,6 +112,7 @@ const REMARKS = new Map([
   ],
   [OLD_CONNECTIONS, ' (one broke while its server was running)'],
   [PERMANENT_ERRORS, ' (they were permanent, and no limit of the stream explains them)'],
+  [IDS_AT_ONCE, ' (the second one failed, or got no response)'],
   [RETURNS, ' (messages came back that every replica had dropped)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed or fell behind without making a stall)'],
@@ -148,6 +150,7 @@ export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   [CALM_WORK, 'work failed, paused or fell behind without a fault'],
   [OLD_CONNECTIONS, 'a connection broke while its server was running'],
   [PERMANENT_ERRORS, 'a publish got a permanent error that no limit explains'],
+  [IDS_AT_ONCE, 'the second of two publishes of an id at once failed'],
   [RETURNS, 'messages came back that every replica had dropped'],
   [UNCONFIRMED, 'one reading showed a difference'],
   [MIXED_WORK, 'work failed, fell behind or was not tried between two upgrades'],

@@ -6,6 +6,7 @@
 import { maxOf, minOf, spread } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
+import { API_ERROR } from '../../nats/assumptions.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.js';
 import { isScaled } from '../config.js';
 import { EXPIRY_GRACE_MS, type LimitPeriod } from '../limits.js';
@@ -29,8 +30,13 @@ const PROBED_IDS = 100;
 /** Each step then repeats this many from before the window. */
 const EXPIRED_IDS = 5;
 
+const IN_PROCESS = `(${API_ERROR.messageIdInFlight})`;
+
 /** Two ids in ten differ only behind this. */
 const LONG_PREFIX = 'long-'.repeat(14);
+
+/** As a pass names them. */
+export const IDS_AT_ONCE = 'some responses to an id that is being stored';
 
 export const messageIds: Workload = {
   topic: 'message ids',
@@ -62,6 +68,7 @@ class MessageIds implements Client {
   readonly #unnamed = new Set<number>();
   #unanswered: Id | null = null;
   #turns = 0;
+  #hasFailedAtOnce = false;
   /** The ids that have not been repeated since the faults. */
   #unproved: Set<Id> | undefined;
 
@@ -70,6 +77,10 @@ class MessageIds implements Client {
 
   constructor(context: Context) {
     this.#context = context;
+  }
+
+  get untested(): string[] {
+    return this.#hasFailedAtOnce ? [IDS_AT_ONCE] : [];
   }
 
   /** After an update, a follower keeps the timer of the longer window. Upstream: stream.go, updateWithAdvisory. */
@@ -139,12 +150,16 @@ class MessageIds implements Client {
     return await this.#sendTwiceAtOnce(this.#add());
   }
 
-  /** The second one arrives before the first is stored. It may get any answer, but may not be stored too. */
+  /** The second one arrives before the first is stored. It may not be stored too, and a pass names a failure. */
   async #sendTwiceAtOnce(id: Id): Promise<string | null> {
     const [first, second] = await Promise.all([this.#publish(id), this.#publish(id)]);
     id.attempts.push(first.message, second.message);
     for (const { duplicateOf } of [first, second]) if (duplicateOf) id.named.add(duplicateOf);
-    if (first.failure === null) return null;
+    if (first.failure === null) {
+      const { failure, duplicateOf } = second;
+      this.#hasFailedAtOnce ||= duplicateOf === null && failure?.includes(IN_PROCESS) === false;
+      return null;
+    }
     if (second.duplicateOf === 0) id.unnamed = second.message;
     this.#unanswered = id;
     return first.failure;

@@ -552,7 +552,24 @@ it.each([
   admin.stateWith = () => Promise.resolve({ messages });
   vi.spyOn(publisher, 'publish').mockResolvedValue(message!);
   publisher.lastError = error;
-  expect((await recovery.answerWhenFull())?.symptom).toBe(symptom);
+  expect((await recovery.answersWhenFull())?.symptom).toBe(symptom);
+});
+
+it.each<[string, (message: Published) => boolean]>([
+  ['each third message', ({ id }) => id % 3 === 0],
+  ['a new subject', ({ subject }) => subject.includes('once')],
+])('a full stream gives no response to %s', async (_, isSilent) => {
+  const config = { discard: 'new', max_msgs: 10, subjects: ['s.*'] };
+  const { stream, recovery, admin } = await afterFaults(config);
+  const { ledger, publisher } = stream;
+  for (let at = 0; at < 13; at++) ledger.add('s.a', 16, Date.now());
+  admin.stateWith = () => Promise.resolve({ messages: 10 });
+  vi.spyOn(publisher, 'publish').mockImplementation((subject, size) => {
+    const message = ledger.add(subject, size, 0);
+    publisher.lastError = isSilent(message) ? 'no response' : 'maximum messages exceeded';
+    return Promise.resolve(message);
+  });
+  expect((await recovery.answersWhenFull())?.symptom).toBe('unavailable');
 });
 
 /** Reads from a subject with that many messages. */

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { createPrng } from '../../../src/base/prng.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
-import { misappliedLimits } from '../../../src/qualify/discard-new.js';
+import { misappliedLimits, wasFullOnlyBefore } from '../../../src/qualify/discard-new.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { Ledger, type Refused } from '../../../src/qualify/ledger.js';
 import { BATCH_ID } from '../../../src/qualify/publisher.js';
@@ -199,4 +199,17 @@ it.each([1, 50])('an excess of %i is an amount, so a comparison sees it grow', (
   expect(found.obstacles.map(({ amounts }) => amounts)).toEqual([
     { 'max_msgs during the run': excess },
   ]);
+});
+
+it.each([
+  [[], false],
+  [[1], true],
+  [[1, 9], false],
+])('after a fault at 5 ms, refusals at %j ms are all too early: %s', (timesMs, are) => {
+  const response = 'maximum messages exceeded';
+  const refused = timesMs.map((sentMs) => ({
+    message: new Ledger(0).add('a', 16, sentMs),
+    response,
+  }));
+  expect(wasFullOnlyBefore(5, refused)).toBe(are);
 });

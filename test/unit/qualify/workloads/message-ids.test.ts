@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Disturbances } from '../../../../src/qualify/disturbances.js';
 import type { Published } from '../../../../src/qualify/ledger.js';
-import { messageIds } from '../../../../src/qualify/workloads/message-ids.js';
+import { IDS_AT_ONCE, messageIds } from '../../../../src/qualify/workloads/message-ids.js';
 
 it('an id that came twice at once was called a duplicate, and is new when it comes again', async () => {
   const [unanswered, unnamed] = [
@@ -123,4 +123,25 @@ it.each([
   while (answers.length > 0) await client.load!.step();
   const seen = { held: new Map([[2, null]]), copies: [], seqOf: (each: Published) => each.seq };
   expect(await client.audit(seen as never)).toMatchObject([{ symptom, parts: ['originals'] }]);
+});
+
+it.each([
+  [{ duplicateOf: 3 }, []],
+  [{ duplicateOf: 0, failure: 'a duplicate without a sequence' }, []],
+  [{ failure: 'duplicate message id is in process (10158)' }, []],
+  [{ failure: 'no response' }, [IDS_AT_ONCE]],
+])('an id comes twice at once, and the second one gets %j', async (answer, untested) => {
+  let count = 0;
+  const send = (): object => {
+    const message = { id: ++count, seq: count === 4 ? null : count, sentMs: 0, acknowledgedMs: 0 };
+    return { message, duplicateOf: null, failure: null, ...(count === 4 && answer) };
+  };
+  const client = messageIds.clientOf({
+    configs: () => [{}],
+    periods: () => [],
+    disturbances: { areOn: false },
+    publisher: { send, nextSubject: () => 'a' },
+  } as never);
+  expect(await client.load!.step()).toBeNull();
+  expect(client.untested).toEqual(untested);
 });
