@@ -521,6 +521,25 @@ describe('the paths through a handler', () => {
     },
   );
 
+  it.each([
+    [false, 20, ['3', '3 electionEnds', '4']],
+    [true, 20, ['10', '3', '3 electionEnds', '4', '9', '9 electionEnds']],
+    [false, 700, ['3', '3 1400ms', '3 electionEnds', '3 electionEnds 1400ms', '4', '4 1400ms']],
+  ])(
+    'the kills after a refusal, if messages replace others (%s) and handlers take %i ms',
+    (replaces, slowestHandlerMs, all) => {
+      const messages = inTurn([{}, {}, {}, {}, {}]);
+      const own = publishing(messages, ...messages.map(({ receivedMs }) => receivedMs + 2));
+      const baseline = { ...own, slowestHandlerMs, streams: [{ ...own.streams[0]!, replaces }] };
+      const texts = pointsOf(baseline, 'killBeforePublish')
+        .filter(({ refusedFirst }) => refusedFirst)
+        .map(({ nth, response, refusedFor }) =>
+          [nth, response, refusedFor].filter(Boolean).join(' '),
+        );
+      expect(texts.sort()).toEqual(all);
+    },
+  );
+
   it('the last publish is refused in spite of an earlier one outside the handlers', () => {
     const points = pointsOf(publishing(inTurn([{}, {}, {}, {}]), 150), 'refusePublish');
     expect(points.filter(({ nth }) => nth === 5).map(({ response }) => response)).toEqual([
@@ -685,6 +704,15 @@ it.each<[Partial<KnownService>, string[]]>([
   );
   const together = pointsOf(baseline, 'partition').filter((point) => point.together);
   expect(together.map(({ at = 'receive', nth }) => `${at} ${nth}`)).toEqual(moments);
+});
+
+it('a standby gets its partitions although later work is optional', () => {
+  const baseline = baselineOf(
+    work([20, 20], 'serial', () => 0),
+    { instances: 2, standby: 2 },
+  );
+  const { trials } = planSearch(baseline, { ...optionsOf('partition'), needsLaterWork: false });
+  expect(trials.filter(({ point }) => point.together)).toHaveLength(2);
 });
 
 it('kills come before the first term and after the last', () => {

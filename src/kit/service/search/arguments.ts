@@ -45,6 +45,7 @@ export function checkPoint(point: FaultPoint): void {
     'server',
     'response',
     'begins',
+    'refusedFor',
     'hangsFor',
     'confirmations',
     'laterRequests',
@@ -110,6 +111,10 @@ export function checkPoint(point: FaultPoint): void {
     );
   if (point.refusedFirst === true && (fault !== 'killBeforePublish' || point.dueAtStart === true))
     throw ruleError('arm', "refusedFirst needs fault: 'killBeforePublish', without dueAtStart");
+  if (point.refusedFor !== undefined) {
+    parsePositiveDuration('arm: refusedFor', point.refusedFor);
+    if (point.refusedFirst !== true) throw ruleError('arm', 'refusedFor needs refusedFirst: true');
+  }
   if (point.staysOpen === true && fault !== 'losePublishAck')
     throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
   if (point.orderly === true && !fault.startsWith('loseDependency'))
@@ -145,11 +150,16 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined && fault !== 'serverRestart')
     throw ruleError('arm', 'only serverRestart chooses a server: leave out server');
   if (point.response !== undefined) {
-    checkChoice('arm: response', point.response, Object.keys(RESPONSES));
-    if (fault !== 'refusePublish' && point.staysOpen !== true)
+    const isKilled = point.refusedFirst === true;
+    checkChoice(
+      'arm: response',
+      point.response,
+      isKilled ? ['noResponders', 'electionEnds'] : Object.keys(RESPONSES),
+    );
+    if (fault !== 'refusePublish' && point.staysOpen !== true && !isKilled)
       throw ruleError(
         'arm',
-        'only refusePublish and staysOpen choose a response: leave out response',
+        'only refusePublish, staysOpen and refusedFirst choose a response: leave out response',
       );
   }
   if (frame !== null && (at ?? delay) !== undefined) {

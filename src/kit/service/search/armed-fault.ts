@@ -14,6 +14,7 @@ import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
 import { outageMsOf } from './effects/dependency.js';
 import { hangMsOf } from './effects/hang.js';
+import { refusalMsOf } from './effects/refused-kill.js';
 import { haveComeAgain, withReceiver } from './effects/hand-over.js';
 import type { Shape } from './exchange-shapes.js';
 import { isAtRest, type ArmOptions, type FaultPoint } from './fault-point.js';
@@ -174,9 +175,14 @@ export class ArmedFault {
     return Math.min(Date.now(), this.#span.toMs) - this.#span.fromMs;
   }
 
-  /** The part of that in which it has waited for the service to be idle, or to answer in spite of a hanging request. */
+  /** The part of that in which it has waited for the service to be idle, or to answer in spite of a hanging request or a refusal. */
   get waitedMs(): number {
-    return this.#idleWait.lengthMs + Math.min(this.lengthMs, hangMsOf(this.#point));
+    return this.#idleWait.lengthMs + Math.min(this.lengthMs, this.#answerMs);
+  }
+
+  /** The time that the point gives a service to answer before its kill. */
+  get #answerMs(): number {
+    return hangMsOf(this.#point) + refusalMsOf(this.#point);
   }
 
   /** Why the test has not settled; null: no reason. */
@@ -207,7 +213,7 @@ export class ArmedFault {
     const { hits } = this.#fault;
     if (hits === 'publish') return GIVES_UP_MS.publish;
     if (hits === 'dependency') return outageMsOf(this.#options) + GIVES_UP_MS.exchange;
-    if (this.#point.hangsFor !== undefined) return hangMsOf(this.#point) + AFTER_A_HANG_MS;
+    if (this.#answerMs > 0) return this.#answerMs + AFTER_A_HANG_MS;
     return hits === 'exchange' ? GIVES_UP_MS.exchange : null;
   }
 

@@ -120,7 +120,9 @@ export async function redeliverEarly(
         const reason =
           times &&
           (whyWait(name, wait, times.limits, withinMs) ??
-            (isCumulative ? null : whyNotYet(name, wait, times.expiries, Date.now() - fromMs)));
+            (isCumulative
+              ? null
+              : whyNotYet(name, wait, times.expiries, Date.now() - fromMs, isLimited)));
         if (reason !== null) {
           onWait?.(reason);
           continue;

@@ -123,8 +123,10 @@ export interface FaultPoint {
   readonly sameInstance?: boolean;
   /** Of `randomKill`, and of a kill before an ack, a term, a reply or a publish: the service starts again only when its messages are due, as after a long crash. Default false. */
   readonly dueAtStart?: boolean;
-  /** Of `killBeforePublish`: for 1 s before the kill, its publishes on that kind of subject get "no responders". Default false. */
+  /** Of `killBeforePublish`: before the kill, its publishes on that kind of subject get "no responders". With `response: 'electionEnds'`, only that message does. Default false. */
   readonly refusedFirst?: boolean;
+  /** With `refusedFirst`: the time from the first refusal to the kill. Default 1s. */
+  readonly refusedFor?: string;
   /** Of `losePublishAck`: only the response is lost, and the connection stays open. Default false. */
   readonly staysOpen?: boolean;
   /** Of `loseDependencyRequest` and `loseDependencyResponse`: the connection is closed in an orderly way, and not reset. Default false. */

@@ -163,7 +163,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'publish', passes: false },
     hits: 'process',
     points: alsoRefusedFirst(
-      atFrames('publish', { tries: 1, toStream: true }),
+      atFrames('publish', { tries: 1, toStream: true, edges: ['last'] }),
       alsoDueInHandlers('publish', atFrames('publish', { tries: 1, edges: ['last'] })),
     ),
     effect: async (on) =>
@@ -174,7 +174,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
         : whileDue(ending.endedWithoutTheFrame)(seen, on),
     happens:
       'The service is killed, and its message is lost. In the handler of a durable consumer, it also has the trial `due at its start`. ' +
-      'In one more (`after a refusal`), its publishes to a stream on that kind of subject get "no responders" for 1 s before the kill.',
+      'In one more (`after a refusal`), its publishes to a stream on that kind of subject get "no responders" for 1 s before the kill. ' +
+      'If the handler publishes there again, another refuses only that message. If the message comes again, each also has a trial with twice the time of the slowest handler, from 1 s to 10 s.',
     shows: 'Its connections closed. A pass counts the refusals.',
     finds: 'It marks a message as sent too early, or repeats a failed publish only from memory.',
   }),

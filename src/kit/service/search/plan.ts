@@ -59,7 +59,7 @@ function planRounds(baseline: Baseline, options: PlanOptions): SearchPlan {
   const rounds: (PlannedTrial & { readonly round: number })[] = [];
   const omitted: OmittedFault[] = [];
   // The others may finish all work while the instance that was hit is away, which leaves nothing to time.
-  const hasTeamGoals = options.needsLaterWork && options.arm.recoverWithin === undefined;
+  const isUntimed = options.arm.recoverWithin === undefined;
   for (const fault of options.faults) {
     const goals = FAULTS[fault].points(setting);
     if ('cause' in goals) omitted.push({ fault, ...goals });
@@ -68,13 +68,10 @@ function planRounds(baseline: Baseline, options: PlanOptions): SearchPlan {
     const planned = [...found, ...queued, ...overtakenGoals(fault, found, baseline)]
       .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
       .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
-    const ofTeams = hasTeamGoals
-      ? [
-          ...teamGoals(fault, found, baseline),
-          ...connectedGoals(fault, found, baseline),
-          ...standbyGoals(fault, found, baseline),
-        ]
+    const ofSiblings = options.needsLaterWork
+      ? [...teamGoals(fault, found, baseline), ...connectedGoals(fault, found, baseline)]
       : [];
+    const ofTeams = isUntimed ? [...ofSiblings, ...standbyGoals(fault, found, baseline)] : [];
     for (const goal of [...planned, ...ofTeams]) {
       for (const [round, where] of goal.points.entries()) {
         const keepsOrder = goal.path !== undefined && needsNoHold(fault, options);

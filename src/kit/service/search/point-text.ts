@@ -42,7 +42,8 @@ export function pointText(point: FaultPoint): string {
     point.begins === 'afterResponse' && 'after the response',
     point.resetFirst === true && 'after a reset',
     point.laterRequests !== undefined && `later requests ${point.laterRequests}`,
-    point.refusedFirst === true && 'after a refusal',
+    point.refusedFirst === true &&
+      `after a refusal${point.refusedFor ? ` of ${point.refusedFor}` : ''}`,
     point.hangsFor !== undefined && `hanging for ${point.hangsFor}`,
     point.pastAnswer === true && 'past the answer',
     point.confirmations !== undefined && `until confirmation ${point.confirmations}`,

@@ -3,6 +3,7 @@ import { listed } from '../../../base/text.js';
 import { matches } from '../../../verify/selection.js';
 import type { Baseline } from './baseline.js';
 import { shortWindows } from './blind-spots.js';
+import { OUTAGE_MS, REFUSED_FOR_MS } from './effects/connection.js';
 import { goalsWith, type Goal, type PointFinder } from './goal.js';
 import type { PlannedTrial } from './plan.js';
 import {
@@ -55,7 +56,21 @@ export function alsoRefusedFirst(toStreams: PointFinder, find: PointFinder): Poi
   return (setting) => {
     const [found, stored] = [find(setting), toStreams(setting)];
     if ('cause' in found || 'cause' in stored) return found;
-    return [...found, ...goalsWith({ refusedFirst: true }, stored.map(withoutLast))];
+    const { baseline } = setting;
+    const all = stored.map((goal) =>
+      isReplaced(goal, baseline) ? withLastIfRepeated(goal, baseline, Infinity) : withoutLast(goal),
+    );
+    const followed = all.filter(({ points }) => isFollowedInHandler(points[0]!, baseline));
+    const goals = goalsWith({ refusedFirst: true }, [
+      ...all,
+      ...goalsWith({ response: 'electionEnds' }, followed),
+    ]);
+    // The kill has to follow the ack. But a NATS request may rightly fail after a longer refusal.
+    const ms = Math.min(OUTAGE_MS, Math.ceil(2 * baseline.slowestHandlerMs));
+    const slow = goals.filter(
+      ({ points }) => ms > REFUSED_FOR_MS && isOnlyForRepeated(points[0]!, baseline),
+    );
+    return [...found, ...goals, ...goalsWith({ refusedFor: `${ms}ms` }, slow)];
   };
 }
 

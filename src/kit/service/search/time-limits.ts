@@ -101,6 +101,7 @@ export function whyWait(
  * Null: nothing that was stored before the fault is still to expire within the wait.
  *
  * @param sinceMs  the time since the fault
+ * @param isLimited  early deliveries could use up its `max_deliver` before a lock expires, so later expiries count too
  * @internal
  */
 export function whyNotYet(
@@ -108,12 +109,13 @@ export function whyNotYet(
   { cause, ms }: Wait,
   expiries: readonly Limit[],
   sinceMs: number,
+  isLimited: boolean,
 ): string | null {
-  const due = expiries.find(
-    (each) => each.ms <= Math.min(ms, EXPIRY_MAX_MS) && sinceMs < each.ms + REMOVED_WITHIN_MS,
-  );
-  return due === undefined
-    ? null
+  const withinMs = Math.min(isLimited ? Infinity : ms, EXPIRY_MAX_MS);
+  const due = expiries.find((each) => each.ms <= withinMs && sinceMs < each.ms + REMOVED_WITHIN_MS);
+  if (due === undefined) return null;
+  return due.ms > ms
+    ? `${consumer} has max_deliver, so its ${cause} was not shortened before ${due.what} (${duration(due.ms)}) had passed`
     : `the ${cause} of ${consumer} (${duration(ms)}) outlasts ${due.what} (${duration(due.ms)}), ` +
         'so the redelivery waited for that';
 }

@@ -67,6 +67,12 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'marks first', checks: 'results', says: LOST },
     { mistake: 'marks its last message first', checks: 'results', says: LOST },
     { mistake: 'retries a publish from memory', checks: 'results', says: 'refusedFirst: true' },
+    { mistake: 'retries from memory, and works on', checks: 'results', says: 'refusedFor' },
+    {
+      mistake: 'retries from memory before a second publish',
+      checks: 'results',
+      says: "response: 'electionEnds'",
+    },
   ],
   killAfterPublish: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],

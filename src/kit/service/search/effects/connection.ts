@@ -24,7 +24,7 @@ export const REFUSED_FOR_MS = 1_000;
  * Followers wait up to 9 s for a leader that has crashed, and a leader 10 s for its quorum. Upstream: raft.go,
  * maxElectionTimeoutDefault and lostQuorumIntervalDefault.
  */
-const OUTAGE_MS = 10_000;
+export const OUTAGE_MS = 10_000;
 /** Any stream answers so while its server is out of storage. Upstream: jetstream_cluster.go, processClusteredInboundMsg. */
 const ERROR = { code: 503, err_code: 10_023, description: 'insufficient resources' };
 
@@ -116,12 +116,12 @@ export function brokeAtWork(seen: BreakAtWork, { step }: Injection): Proof {
 /** @internal */
 export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { service, step, point, parts } = on;
-  const { subject, label } = step!;
-  const { isLong: isOutage, isForOne, unanswered } = responseOf(point);
+  const { subject } = step!;
+  const { isLong: isOutage, unanswered } = responseOf(point);
   const forMs = isOutage ? OUTAGE_MS : REFUSED_FOR_MS;
   const untilMs = Date.now() + forMs;
   const refusal: Rule = {
-    fits: isForOne ? repeatsOf(label) : onItsSubject(on),
+    fits: refusedBy(on),
     untilMs,
     isOutage,
     ...(point.response === 'error' && { body: errorResponse(subject, parts.traffic.steps) }),
@@ -140,11 +140,12 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
 }
 
 /**
- * Fits the publishes on the kind of subject that the point has struck.
+ * Fits the message that the point has struck, or all publishes on its kind of subject.
  *
  * @internal
  */
-export function onItsSubject({ point, step }: Injection): Rule['fits'] {
+export function refusedBy({ point, step }: Injection): Rule['fits'] {
+  if (responseOf(point).isForOne) return repeatsOf(step!.label);
   const pattern = point.subject ?? withoutIds(step!.subject);
   return ({ subject }) => matches(pattern, subject);
 }

@@ -59,6 +59,9 @@ it.each([
 it.each([
   [{ fault: 'killAfterPublish', refusedFirst: true }, 'refusedFirst needs'],
   [{ fault: 'killBeforePublish', refusedFirst: true, dueAtStart: true }, 'refusedFirst needs'],
+  [{ fault: 'killBeforePublish', refusedFor: '2s' }, 'refusedFor needs'],
+  [{ fault: 'killBeforePublish', refusedFirst: true, refusedFor: 'long' }, 'arm: refusedFor'],
+  [{ fault: 'killBeforePublish', refusedFirst: true, response: 'dropped' }, 'arm: response'],
   [{ hangsFor: '1s', laterRequests: 'pass' }, 'laterRequests needs resetFirst'],
   [{ hangsFor: '1s', resetFirst: true, laterRequests: 'fail' }, 'arm: laterRequests'],
   [{ hangsFor: '1s', confirmations: 0 }, 'arm: confirmations'],

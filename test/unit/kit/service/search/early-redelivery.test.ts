@@ -114,7 +114,27 @@ it.each([
   'whether a wait of %i ms is kept for keys of %i ms, after %i ms',
   (ms, ageMs, sinceMs, waits) => {
     const expiries = [{ what: 'the max_age', ms: ageMs }];
-    expect(whyNotYet('c', { cause: 'ack wait', ms }, expiries, sinceMs) !== null).toBe(waits);
+    expect(whyNotYet('c', { cause: 'ack wait', ms }, expiries, sinceMs, false) !== null).toBe(
+      waits,
+    );
+  },
+);
+
+it.each([
+  [10_000, 7_000, true],
+  [10_000, 12_000, false],
+  [60_000, 0, false],
+])(
+  'whether max_deliver keeps a wait of 7 s for keys of %i ms, after %i ms',
+  (ms, sinceMs, waits) => {
+    const reason = whyNotYet(
+      'c',
+      { cause: 'ack wait', ms: 7_000 },
+      [{ what: 'it', ms }],
+      sinceMs,
+      true,
+    );
+    expect(reason !== null).toBe(waits);
   },
 );
 
