@@ -84,6 +84,11 @@ export class Disturbances {
     return maxOf(Array.from(this.#upsets.values(), ({ fromMs }) => fromMs));
   }
 
+  /** When the last of those was over. Until then, a former leader may have answered. */
+  get lastReleaseMs(): number {
+    return maxOf(Array.from(this.#upsets.values(), ({ untilMs }) => untilMs));
+  }
+
   /** Whether a fault that lasts is going on. */
   get isInEffect(): boolean {
     return [...this.#upsets.values()].some(({ untilMs }) => untilMs === Infinity);

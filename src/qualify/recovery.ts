@@ -37,7 +37,7 @@ const SERIES = {
 /** After this many attempts that a stream took in part, one that is shorter than a series proves nothing. */
 const PARTLY_TAKEN_MAX = 3;
 /** Messages in a row. No more than 25 fit the room that the check of its load leaves. */
-const WHILE_FULL = 50;
+const WHILE_FULL = 100;
 /** Steps of a workload in a row. One that fails one in 10 takes them once in 200 attempts. */
 const STEPS_IN_A_ROW = 50;
 /** After a failed step, a series is this many times as long, so that no retry passes by luck. */
@@ -144,25 +144,33 @@ export class Recovery {
   }
 
   /**
-   * Waits until it has stored or refused as full each of a row of messages for which it may lack room.
-   * A subject of the load and a new one can meet different limits.
+   * If it may lack room for some of its load, waits until it has stored or refused as full a row of
+   * messages. Their subjects, sizes and entrances take turns.
    */
-  async answersWhenFull(): Promise<Obstacle | null> {
+  async answersWhenFull(entrances: readonly Entrance[] = []): Promise<Obstacle | null> {
     const { origin, publisher } = this.#stream;
     const { sizeMax, mayBeFull } = new Room(this.#stream);
     if (origin !== null || !mayBeFull) return null;
-    const size = maxOf([SIZE_MIN, ...publisher.acceptedSizes.filter((each) => each <= sizeMax)]);
-    const subjects = [() => publisher.subjects[0]!, () => publisher.nextSubject(true)];
+    const sizes = publisher.acceptedSizes.filter((each) => each <= sizeMax);
+    const { subjects } = publisher;
+    const subjectAt = (at: number): string =>
+      subjects[at % (subjects.length + 1)] ?? publisher.nextSubject(true);
+    const lacksRoom = async (): Promise<boolean> => {
+      const [room, size] = [new Room(this.#stream), maxOf([SIZE_MIN, ...sizes])];
+      for (let at = 0; at <= subjects.length; at++)
+        if (!(await room.takesNow({ subject: subjectAt(at), size }, this.#options.admin)))
+          return true;
+      return false;
+    };
     const attempt = async (): Promise<Obstacle | null> => {
-      for (const next of subjects) {
-        if (await new Room(this.#stream).takesNow({ subject: next(), size }, this.#options.admin))
-          continue;
-        for (let left = WHILE_FULL; left > 0; left--) {
-          const { seq } = await publisher.publish(next(), size);
-          if (seq !== null || FULL_REFUSAL.test(publisher.lastError)) continue;
-          const text = `it neither takes a message nor refuses it as full (${publisher.lastError})`;
-          return await this.#watch.unavailable(text, { parts: ['refusals'], amount: THOUSANDTHS });
-        }
+      if (!(await lacksRoom())) return null;
+      for (let at = 0; at < Math.max(WHILE_FULL, subjects.length + 1, sizes.length); at++) {
+        const size = sizes[at % sizes.length] ?? SIZE_MIN;
+        const connection = entrances[at % entrances.length];
+        const { seq } = await publisher.publish(subjectAt(at), size, { connection });
+        if (seq !== null || FULL_REFUSAL.test(publisher.lastError)) continue;
+        const text = `it neither takes a message nor refuses it as full (${publisher.lastError})`;
+        return await this.#watch.unavailable(text, { parts: ['refusals'], amount: THOUSANDTHS });
       }
       return null;
     };

@@ -177,7 +177,7 @@ export class StreamJudge {
       if (writers.length > 0) await this.#auditWithinLimits(writers);
     } else if (writers.length > 0) untested.push('the workloads within the limits');
     if (this.#passed(await this.#recovery.loadWithinLimits()))
-      this.#passed(await this.#recovery.answersWhenFull());
+      this.#passed(await this.#recovery.answersWhenFull(this.#options.entrances.connections));
   }
 
   /** Only a later message shows that every replica has come to their last request. */
@@ -474,7 +474,7 @@ export class StreamJudge {
     ];
     if (publisher.hadMalformed || found.some(({ hasDoubtful }) => hasDoubtful))
       untested.push(PERMANENT_ERRORS);
-    if (wasFullOnlyBefore(history.disturbances.lastUpsetMs, publisher.refused))
+    if (wasFullOnlyBefore(history.disturbances.lastReleaseMs, publisher.refused))
       untested.push(WHEN_FULL);
     return [
       ...found.flatMap(({ obstacles }) => obstacles),

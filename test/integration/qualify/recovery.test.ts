@@ -555,7 +555,10 @@ it.each([
   expect((await recovery.answersWhenFull())?.symptom).toBe(symptom);
 });
 
-it.each<[string, (message: Published) => boolean]>([
+it.each<[string, (message: Published, connection: unknown) => boolean]>([
+  ['a small message', ({ size }) => size === 16],
+  ['its second subject', ({ subject }) => subject === 's.b'],
+  ['the clients of one server', (_, connection) => connection === 'n2'],
   ['each third message', ({ id }) => id % 3 === 0],
   ['a new subject', ({ subject }) => subject.includes('once')],
 ])('a full stream gives no response to %s', async (_, isSilent) => {
@@ -564,12 +567,15 @@ it.each<[string, (message: Published) => boolean]>([
   const { ledger, publisher } = stream;
   for (let at = 0; at < 13; at++) ledger.add('s.a', 16, Date.now());
   admin.stateWith = () => Promise.resolve({ messages: 10 });
-  vi.spyOn(publisher, 'publish').mockImplementation((subject, size) => {
+  vi.spyOn(publisher, 'acceptedSizes', 'get').mockReturnValue([16, 128]);
+  vi.spyOn(publisher, 'publish').mockImplementation((subject, size, route) => {
     const message = ledger.add(subject, size, 0);
-    publisher.lastError = isSilent(message) ? 'no response' : 'maximum messages exceeded';
+    publisher.lastError = isSilent(message, route?.connection)
+      ? 'no response'
+      : 'maximum messages exceeded';
     return Promise.resolve(message);
   });
-  expect((await recovery.answersWhenFull())?.symptom).toBe('unavailable');
+  expect((await recovery.answersWhenFull(['n1', 'n2'] as never))?.symptom).toBe('unavailable');
 });
 
 /** Reads from a subject with that many messages. */

@@ -100,3 +100,11 @@ it('a step-down takes no server away, but a kill and a freeze do', () => {
     after((own) => own.hold('fault', 50_000)),
   ]).toEqual([false, true, true]);
 });
+
+it('the last release is that of the fault that ended last', () => {
+  const disturbances = new Disturbances();
+  disturbances.upset('partition', 1_000, true);
+  disturbances.upset('stepDown', 2_000, false);
+  disturbances.release('partition', 5_000);
+  expect(disturbances.lastReleaseMs).toBe(5_000);
+});
