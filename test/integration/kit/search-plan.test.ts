@@ -522,23 +522,20 @@ describe('the paths through a handler', () => {
   );
 
   it.each([
-    [false, 20, ['3', '3 electionEnds', '4']],
-    [true, 20, ['10', '3', '3 electionEnds', '4', '9', '9 electionEnds']],
-    [false, 700, ['3', '3 1400ms', '3 electionEnds', '3 electionEnds 1400ms', '4', '4 1400ms']],
-  ])(
-    'the kills after a refusal, if messages replace others (%s) and handlers take %i ms',
-    (replaces, slowestHandlerMs, all) => {
-      const messages = inTurn([{}, {}, {}, {}, {}]);
-      const own = publishing(messages, ...messages.map(({ receivedMs }) => receivedMs + 2));
-      const baseline = { ...own, slowestHandlerMs, streams: [{ ...own.streams[0]!, replaces }] };
-      const texts = pointsOf(baseline, 'killBeforePublish')
-        .filter(({ refusedFirst }) => refusedFirst)
-        .map(({ nth, response, refusedFor }) =>
-          [nth, response, refusedFor].filter(Boolean).join(' '),
-        );
-      expect(texts.sort()).toEqual(all);
-    },
-  );
+    [20, [undefined]],
+    [700, [undefined, '1400ms']],
+    [7_000, [undefined, '10000ms']],
+  ])('the kills after a refusal, if a handler takes %i ms', (slowestHandlerMs, lengths) => {
+    const messages = inTurn([{}, {}, {}, {}, {}]);
+    const own = publishing(messages, ...messages.map(({ receivedMs }) => receivedMs + 2));
+    const kills = pointsOf({ ...own, slowestHandlerMs }, 'killBeforePublish')
+      .filter(({ refusedFirst }) => refusedFirst)
+      .map(({ nth, response, refusedFor }) => [nth, response, refusedFor].join());
+    const places = ['3,', '3,electionEnds', '4,', '9,', '9,electionEnds', '10,'];
+    expect(kills.sort()).toEqual(
+      places.flatMap((at) => lengths.map((ms) => [at, ms].join())).sort(),
+    );
+  });
 
   it('the last publish is refused in spite of an earlier one outside the handlers', () => {
     const points = pointsOf(publishing(inTurn([{}, {}, {}, {}]), 150), 'refusePublish');
@@ -704,6 +701,21 @@ it.each<[Partial<KnownService>, string[]]>([
   );
   const together = pointsOf(baseline, 'partition').filter((point) => point.together);
   expect(together.map(({ at = 'receive', nth }) => `${at} ${nth}`)).toEqual(moments);
+});
+
+it('each instance may be a standby if none finishes a message', () => {
+  const baseline = baselineOf(
+    work([20, 20], 'serial', () => 0),
+    { instances: 2, standby: 0 },
+  );
+  const services = baseline.services.map((each) => ({
+    ...each,
+    steps: each.steps.filter(({ handling }) => handling === undefined),
+  }));
+  const ready = pointsOf({ ...baseline, services }, 'partition').filter(
+    ({ together, at }) => together && at === 'ready',
+  );
+  expect(ready.map(({ nth }) => nth)).toEqual([1, 2]);
 });
 
 it('a standby gets its partitions although later work is optional', () => {

@@ -8,6 +8,7 @@ import type { Baseline, KnownService } from './baseline.js';
 import { givenUpIn } from './downstream.js';
 import { furtherReplies, pathsOf, portSuffix } from './paths.js';
 import { causeRule, siteOf, siteText, sitesIn, type Site } from './sites.js';
+import { standbysOf } from './team-points.js';
 
 /** It stands for the limits that all searches share, which the manual lists. */
 export const ANYTHING_ELSE =
@@ -68,8 +69,8 @@ export function idleInstances({ name, instances, steps }: KnownService): string[
 }
 
 /** The active instance always comes back, so its work goes on without a takeover. */
-export function takeovers({ name, standby = 0, hasSiblings }: KnownService): string[] {
-  return standby === 0 || hasSiblings ? [] : [`that a standby of ${name} takes over`];
+export function takeovers(service: KnownService): string[] {
+  return standbysOf(service).length === 0 ? [] : [`that a standby of ${service.name} takes over`];
 }
 
 /** The watches and consumers that got no message, in words. */

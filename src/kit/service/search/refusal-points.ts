@@ -57,9 +57,7 @@ export function alsoRefusedFirst(toStreams: PointFinder, find: PointFinder): Poi
     const [found, stored] = [find(setting), toStreams(setting)];
     if ('cause' in found || 'cause' in stored) return found;
     const { baseline } = setting;
-    const all = stored.map((goal) =>
-      isReplaced(goal, baseline) ? withLastIfRepeated(goal, baseline, Infinity) : withoutLast(goal),
-    );
+    const all = stored.map((goal) => withLastIfRepeated(goal, baseline, Infinity));
     const followed = all.filter(({ points }) => isFollowedInHandler(points[0]!, baseline));
     const goals = goalsWith({ refusedFirst: true }, [
       ...all,

@@ -7,7 +7,7 @@ import { sourceNameOf } from './recovery.js';
 const WORK_MIN = 3;
 
 /**
- * The first instance that has finished no message while another has, lacks a kind of work, or loses a contest. From 1; 0: none.
+ * The first instance that has finished no message while another has, or lacks a kind of work. From 1; 0: none.
  *
  * @param names  of the instances, in the order of their start
  */
@@ -16,17 +16,7 @@ export function standbyAmong(names: readonly string[], steps: readonly TimedStep
   const kinds = [...byKindOfWork(steps).values()].filter(({ length }) => length >= WORK_MIN);
   const lacks = (name: string, work: readonly TimedStep[]): boolean =>
     work.length > 0 && work.every(({ service }) => service !== name);
-  const confirmed = steps.filter(({ kind }) => kind === 'publishAck');
-  const stored = new Set(confirmed.map(({ subject }) => subject));
-  const contests = steps.filter(({ kind, subject }) => kind === 'publish' && stored.has(subject));
-  // Both may read all messages without acks, and write the key of a lease. Only the leader's writes succeed.
-  const hasLost = (name: string): boolean =>
-    finishing.length === 0 &&
-    contests.some(({ service }) => service === name) &&
-    lacks(name, confirmed);
-  const standsBy = (name: string): boolean =>
-    [finishing, ...kinds].some((work) => lacks(name, work)) || hasLost(name);
-  return names.findIndex(standsBy) + 1;
+  return names.findIndex((name) => [finishing, ...kinds].some((work) => lacks(name, work))) + 1;
 }
 
 /** Returns whether several instances have had the kind of work of a step. */

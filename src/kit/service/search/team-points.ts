@@ -2,12 +2,14 @@
 import { groupBy } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { HTTP, inputsIn } from '../proxy/traffic.js';
-import type { Baseline } from './baseline.js';
+import type { Baseline, KnownService } from './baseline.js';
 import type { FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutsideHandlers } from './faults.js';
 import type { Goal, Point } from './goal.js';
 import { inputAt } from './holds.js';
 import { sharedWorkRule } from './standby.js';
+
+const STANDBYS_MAX = 3;
 
 /** For each service with siblings, one more goal at the first ordinary point of a fault that ends a process or a connection. */
 export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline: Baseline): Goal[] {
@@ -36,18 +38,30 @@ export function standbyGoals(
 ): Goal[] {
   if (FAULTS[fault].hits !== 'network') return [];
   return services.flatMap((known) => {
-    const { name: service, hasSiblings, standby = 0, steps } = known;
+    const { name: service, steps } = known;
+    const standbys = standbysOf(known);
     const own = goals.filter(({ points }) => points[0]!.service === service);
-    if (own.length === 0 || hasSiblings || standby === 0) return [];
+    if (own.length === 0 || standbys.length === 0) return [];
     const isShared = sharedWorkRule(steps);
     const meetsActive = ({ points: [where] }: Goal): boolean => {
       const input = inputAt({ fault, ...where }, known, streams);
       return input !== undefined && !isShared(input);
     };
     const goal = own.find(meetsActive) ?? own[0]!;
-    const points = [goal.points[0], { service, at: 'ready', nth: standby } as const];
+    const points = [
+      goal.points[0],
+      ...standbys.map((nth) => ({ service, at: 'ready', nth }) as const),
+    ];
     return points.map((point) => ({ points: [{ ...point, together: true }], isRepeat: true }));
   });
+}
+
+/** The instances that may stand by, from 1. If none finishes a message, nothing need show which one leads. */
+export function standbysOf({ hasSiblings, standby = 0, instances, steps }: KnownService): number[] {
+  if (hasSiblings) return [];
+  if (standby > 0) return [standby];
+  if (instances < 2 || steps.some(({ handling }) => handling !== undefined)) return [];
+  return Array.from({ length: Math.min(instances, STANDBYS_MAX) }, (_, at) => at + 1);
 }
 
 /** A disconnect can repair another instance, as by clearing its cache. That shows if the test asks the service. */

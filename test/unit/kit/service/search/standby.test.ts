@@ -12,10 +12,6 @@ const read = (service: string, length: number, stream = 'IN'): TimedStep[] =>
   stepsOf(service, length, { kind: 'delivery', stream });
 const published = (service: string, length: number): TimedStep[] =>
   stepsOf(service, length, { kind: 'publish' });
-const stored = (service: string): TimedStep[] => [
-  ...published(service, 1),
-  ...stepsOf(service, 1, { kind: 'publishAck' }),
-];
 const replied = (service: string): TimedStep[] =>
   stepsOf(service, 1, { kind: 'reply', ...FINISHED });
 
@@ -26,14 +22,6 @@ it.each<[string, TimedStep[][], number]>([
   ['one relays', [published('a', 3)], 2],
   ['one reads, and both answer a health check', [read('a', 3), replied('a'), replied('b')], 2],
   ['both read a part', [read('a', 9), read('b', 1)], 0],
-  ['both write a key, and one succeeds', [stored('a'), published('b', 1)], 2],
-  [
-    'one fails to write, and both reply',
-    [stored('a'), published('b', 1), replied('a'), replied('b')],
-    0,
-  ],
-  ['both succeed', [stored('a'), stored('b')], 0],
-  ['one stores a greeting', [stored('a')], 0],
   ['one sends a greeting', [published('a', 1)], 0],
 ])('the standby of two instances if %s', (_, steps, nth) => {
   expect(standbyAmong(['a', 'b'], steps.flat())).toBe(nth);
