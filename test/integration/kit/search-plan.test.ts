@@ -703,19 +703,24 @@ it.each<[Partial<KnownService>, string[]]>([
   expect(together.map(({ at = 'receive', nth }) => `${at} ${nth}`)).toEqual(moments);
 });
 
-it('each instance may be a standby if none finishes a message', () => {
+it.each([
+  ['side by side', (at: number) => at % 2, [1, 2]],
+  ['one after the other', (at: number) => Math.floor(at / 5), []],
+])('the standbys of two instances that read %s and finish no message', (_, instanceAt, nths) => {
   const baseline = baselineOf(
     work([20, 20], 'serial', () => 0),
     { instances: 2, standby: 0 },
   );
   const services = baseline.services.map((each) => ({
     ...each,
-    steps: each.steps.filter(({ handling }) => handling === undefined),
+    steps: each.steps
+      .filter(({ handling }) => handling === undefined)
+      .map((step, at) => ({ ...step, service: `shop ${instanceAt(at)}` })),
   }));
   const ready = pointsOf({ ...baseline, services }, 'partition').filter(
     ({ together, at }) => together && at === 'ready',
   );
-  expect(ready.map(({ nth }) => nth)).toEqual([1, 2]);
+  expect(ready.map(({ nth }) => nth)).toEqual(nths);
 });
 
 it('a standby gets its partitions although later work is optional', () => {

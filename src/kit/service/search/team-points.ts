@@ -57,11 +57,14 @@ export function standbyGoals(
 }
 
 /** The instances that may stand by, from 1. If none finishes a message, nothing need show which one leads. */
-export function standbysOf({ hasSiblings, standby = 0, instances, steps }: KnownService): number[] {
+export function standbysOf({ hasSiblings, standby = 0, steps }: KnownService): number[] {
   if (hasSiblings) return [];
   if (standby > 0) return [standby];
-  if (instances < 2 || steps.some(({ handling }) => handling !== undefined)) return [];
-  return Array.from({ length: Math.min(instances, STANDBYS_MAX) }, (_, at) => at + 1);
+  if (steps.some(({ handling }) => handling !== undefined)) return [];
+  // One that begins when the first is done, as to rebuild a view, gets no later work.
+  const last = steps.findLastIndex(({ service }) => service === steps[0]!.service);
+  const { size } = new Set(steps.slice(0, last + 1).map(({ service }) => service));
+  return size < 2 ? [] : Array.from({ length: Math.min(size, STANDBYS_MAX) }, (_, at) => at + 1);
 }
 
 /** A disconnect can repair another instance, as by clearing its cache. That shows if the test asks the service. */
