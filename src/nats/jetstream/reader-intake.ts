@@ -64,6 +64,12 @@ export class ReaderIntake {
     return this.#delivered === 0;
   }
 
+  /** Takes the number of messages that the server counted when it created the consumer. */
+  counted(pending: number): void {
+    this.isAtEnd ||= pending === 0;
+    if (this.#delivered === 0) this.#pending = pending;
+  }
+
   /** Takes a message from the connection. Never throws, whatever the message contains. */
   take(raw: RawMessage): void {
     if (this.fault !== null || this.isAtEnd) return;
@@ -100,7 +106,7 @@ export class ReaderIntake {
     this.#delivered = deliverySeq;
     this.#isIdle = false;
     this.#write(raw);
-    this.isAtEnd = seq === this.#to;
+    this.isAtEnd = seq === this.#to || reply.pending === 0;
   }
 
   #write({ subject, headers, payload }: RawMessage): void {
@@ -134,12 +140,12 @@ export class ReaderIntake {
   }
 
   /**
-   * The server sends a heartbeat only if it has nothing to deliver or waits for a reply. One may
-   * overtake a message, so the second in a row ends the reading. The pending count never does:
-   * where it is too low, the rest of the stream would look lost.
+   * The server sends a heartbeat only if it has nothing to deliver or waits for a reply. If it
+   * counted more messages than arrived, the heartbeat may have overtaken them, so the next one
+   * decides.
    */
   #idle(): void {
-    this.isAtEnd = this.#isIdle;
+    this.isAtEnd = this.#pending === 0 || this.#isIdle;
     this.#isIdle = true;
   }
 

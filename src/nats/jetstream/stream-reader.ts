@@ -66,8 +66,7 @@ export interface StreamReader {
 
 /** A consumer's flow-control window doubles with each reply. Upstream: consumer.go. */
 const WINDOW_BYTES = { first: 2 * 1024 * 1024, max: 32 * 1024 * 1024 };
-/** The shortest that servers accept. Two of them end a range that has no message at its end. */
-const HEARTBEAT_MS = 100;
+const HEARTBEAT_MS = 1_000;
 const INACTIVE_MS = 30_000;
 /** A consumer without any frame for this long counts as lost. */
 const SILENCE_MS = 3_000;
@@ -265,7 +264,7 @@ class ConsumerReader implements StreamReader {
     const isPaced = this.#isPaced;
     this.#serving = { name, listening, intake, connection: this.#access.connections, isPaced };
     try {
-      const { server } = await api.createConsumer(stream, {
+      const { server, pending } = await api.createConsumer(stream, {
         ...this.#request,
         name,
         startSeq: this.#next,
@@ -274,6 +273,7 @@ class ConsumerReader implements StreamReader {
         heartbeatMs: HEARTBEAT_MS,
         inactiveMs: INACTIVE_MS,
       });
+      intake.counted(pending);
       this.#heardMs = performance.now();
       if (replica !== null && replica !== (server ?? this.#aloneServer(replica))) {
         await this.#drop();

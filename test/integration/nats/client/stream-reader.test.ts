@@ -96,24 +96,15 @@ describe('reader intake', () => {
     expect(intake.shift()).toBeNull();
   });
 
-  it('stops at the end of its range', () => {
+  it('stops at the end of its range, and when nothing is pending', () => {
     start(8);
     delivery(7, 1, 4);
     delivery(9, 2, 3);
     expect(seen()).toEqual({ fault: null, isAtEnd: true });
     expect(intake.shift()).toMatchObject({ count: 1, last: 7 });
-  });
-
-  it('reads on when the server counts too few pending messages', () => {
     start(8);
     delivery(5, 1, 0);
-    control('Nats-Last-Consumer: 1');
-    delivery(6, 2, 0);
-    control('Nats-Last-Consumer: 2');
-    expect(seen()).toEqual({ fault: null, isAtEnd: false });
-    control('Nats-Last-Consumer: 2');
     expect(seen()).toEqual({ fault: null, isAtEnd: true });
-    expect(intake.shift()).toMatchObject({ count: 2, last: 6 });
   });
 
   it('a missing delivery number: earlier messages are returned, later ones are not', () => {
@@ -137,7 +128,7 @@ describe('reader intake', () => {
     delivery(1, 1, 9);
     control('Nats-Last-Consumer: 1\r\nNats-Consumer-Stalled: $JS.FC.a');
     expect(seen()).toEqual({ fault: null, isAtEnd: false });
-    // One may be ahead of a message, two in a row are not.
+    // Nine were counted behind it: one may be ahead of them, two in a row are not.
     control('Nats-Last-Consumer: 1');
     expect(seen()).toEqual({ fault: null, isAtEnd: false });
     delivery(2, 2, 8);
@@ -151,13 +142,17 @@ describe('reader intake', () => {
     expect(seen()).toEqual({ fault: 'delivery 2 was sent and did not come', isAtEnd: false });
   });
 
-  it('two heartbeats end a reading without a message', () => {
+  it('the count of the server before the first delivery: zero, or trusted over a heartbeat', () => {
     start(100);
+    intake.counted(0);
+    expect(seen()).toEqual({ fault: null, isAtEnd: true });
+    start(100);
+    intake.counted(9);
     control('Nats-Last-Consumer: 0');
     expect(seen()).toEqual({ fault: null, isAtEnd: false });
-    control('Nats-Last-Consumer: 0');
-    expect(seen()).toEqual({ fault: null, isAtEnd: true });
-    expect(intake.shift()).toBeNull();
+    delivery(1, 1, 8);
+    intake.counted(9);
+    expect(intake.shift()).toMatchObject({ last: 1, pending: 8 });
   });
 
   it('flow control is answered once, when all before it was taken', () => {
