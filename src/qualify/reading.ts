@@ -32,7 +32,8 @@ export async function readCopy(
     (await withRetries(() => access.api.stream(stream))).first;
   const goneBelow = byRequests ? await firstNow() : 0;
   const request = { stream, replica: server, from, to: last, bytesPerSecond: null, byRequests };
-  for await (const batch of batchesOf(await openReader(access, request))) {
+  const reader = await openReader(access, { ...request, ignoresPending: true });
+  for await (const batch of batchesOf(reader)) {
     for (const stored of messagesOf(batch)) {
       const found = foundInStore(stored);
       const message = identify({ ...found, server });

@@ -21,12 +21,21 @@ const DECODER = new TextDecoder();
 /** A segment stays in memory until all of it is taken, so a small buffer needs small segments. */
 const SEGMENTS_PER_BUFFER = 8;
 
+interface IntakeOptions {
+  /** Limits a batch to what a quarter of a second may deliver. */
+  readonly bytesPerSecond?: number | null;
+  readonly bufferBytes?: number;
+  /** True: a pending count of zero ends nothing. */
+  readonly ignoresPending?: boolean;
+}
+
 export class ReaderIntake {
   /** Set if deliveries are missing or cannot be read. Later deliveries are then ignored. */
   fault: string | null = null;
   /** The server has nothing more to deliver, or only messages after the end. */
   isAtEnd = false;
   readonly #to: number;
+  readonly #ignoresPending: boolean;
   readonly #goOn: (subject: string) => void;
   readonly #reply = new ReplySubject();
   readonly #batchBytesMax: number;
@@ -42,20 +51,17 @@ export class ReaderIntake {
   #count = 0;
   #size = 0;
 
-  /**
-   * @param goOn  publishes a flow-control reply
-   * @param bytesPerSecond  limits a batch to what a quarter of a second may deliver
-   */
+  /** @param goOn  publishes a flow-control reply */
   constructor(
     to: number,
     goOn: (subject: string) => void,
-    bytesPerSecond = Infinity,
-    bufferBytes = Infinity,
+    { bytesPerSecond, bufferBytes = Infinity, ignoresPending = false }: IntakeOptions = {},
   ) {
     const segmentBytes = Math.ceil(bufferBytes / SEGMENTS_PER_BUFFER);
     this.#writer = new SegmentWriter((size) => new Uint8Array(size), segmentBytes);
-    this.#batchBytesMax = Math.min(PIECE_BYTES_MAX, bytesPerSecond / 4);
+    this.#batchBytesMax = Math.min(PIECE_BYTES_MAX, (bytesPerSecond ?? Infinity) / 4);
     this.#to = to;
+    this.#ignoresPending = ignoresPending;
     this.#goOn = goOn;
   }
 
@@ -66,7 +72,7 @@ export class ReaderIntake {
 
   /** Takes the number of messages that the server counted when it created the consumer. */
   counted(pending: number): void {
-    this.isAtEnd ||= pending === 0;
+    this.isAtEnd ||= this.#isLast(pending);
     if (this.#delivered === 0) this.#pending = pending;
   }
 
@@ -106,7 +112,11 @@ export class ReaderIntake {
     this.#delivered = deliverySeq;
     this.#isIdle = false;
     this.#write(raw);
-    this.isAtEnd = seq === this.#to || reply.pending === 0;
+    this.isAtEnd = seq === this.#to || this.#isLast(reply.pending);
+  }
+
+  #isLast(pending: number): boolean {
+    return pending === 0 && !this.#ignoresPending;
   }
 
   #write({ subject, headers, payload }: RawMessage): void {
@@ -145,7 +155,7 @@ export class ReaderIntake {
    * decides.
    */
   #idle(): void {
-    this.isAtEnd = this.#pending === 0 || this.#isIdle;
+    this.isAtEnd = this.#isLast(this.#pending) || this.#isIdle;
     this.#isIdle = true;
   }
 

@@ -45,6 +45,11 @@ export interface ReadRequest extends Pick<ConsumerRequest, 'subjects' | 'headers
   readonly selects?: (subject: string) => boolean;
   /** How far the server may send ahead of the caller, from 2 MiB up; default: its own 32 MiB. */
   readonly bufferBytes?: number;
+  /**
+   * True: only a message from `to` on or two heartbeats end the reading, so that a pending count that
+   * is too low hides nothing. The stream must have reached `to`, or publishes keep the reading going.
+   */
+  readonly ignoresPending?: boolean;
 }
 
 export interface StreamReader {
@@ -66,7 +71,8 @@ export interface StreamReader {
 
 /** A consumer's flow-control window doubles with each reply. Upstream: consumer.go. */
 const WINDOW_BYTES = { first: 2 * 1024 * 1024, max: 32 * 1024 * 1024 };
-const HEARTBEAT_MS = 1_000;
+/** Where heartbeats end the reading, they are as short as servers allow. */
+const HEARTBEAT_MS = { usual: 1_000, shortest: 100 };
 const INACTIVE_MS = 30_000;
 /** A consumer without any frame for this long counts as lost. */
 const SILENCE_MS = 3_000;
@@ -249,7 +255,7 @@ class ConsumerReader implements StreamReader {
 
   /** Returns false if the consumer was placed on another server than `replica`. */
   async #create(replica: string | null): Promise<boolean> {
-    const { stream, bytesPerSecond, to, bufferBytes = Infinity } = this.#request;
+    const { stream, bytesPerSecond, to, bufferBytes = Infinity, ignoresPending } = this.#request;
     const { api } = this.#access;
     const name = consumerName();
     let windowBytes = WINDOW_BYTES.first;
@@ -259,7 +265,7 @@ class ConsumerReader implements StreamReader {
       // A window never shrinks, so a new consumer takes over once the buffer is empty.
       else if (!intake.isAtEnd) intake.fault ??= 'the flow-control window is too large';
     };
-    const intake = new ReaderIntake(to, goOn, bytesPerSecond ?? Infinity, bufferBytes);
+    const intake = new ReaderIntake(to, goOn, this.#request);
     const listening = this.#listen(intake);
     const isPaced = this.#isPaced;
     this.#serving = { name, listening, intake, connection: this.#access.connections, isPaced };
@@ -270,7 +276,7 @@ class ConsumerReader implements StreamReader {
         startSeq: this.#next,
         bytesPerSecond: isPaced ? bytesPerSecond : null,
         deliverSubject: listening.subject,
-        heartbeatMs: HEARTBEAT_MS,
+        heartbeatMs: ignoresPending === true ? HEARTBEAT_MS.shortest : HEARTBEAT_MS.usual,
         inactiveMs: INACTIVE_MS,
       });
       intake.counted(pending);

@@ -68,9 +68,9 @@ describe('reader intake', () => {
   }
   let published: string[] = [];
   let intake = new ReaderIntake(100, () => undefined);
-  function start(to: number): void {
+  function start(to: number, ignoresPending = false): void {
     published = [];
-    intake = new ReaderIntake(to, (subject) => published.push(subject));
+    intake = new ReaderIntake(to, (subject) => published.push(subject), { ignoresPending });
   }
   const seen = (): object => ({ fault: intake.fault, isAtEnd: intake.isAtEnd });
 
@@ -105,6 +105,19 @@ describe('reader intake', () => {
     start(8);
     delivery(5, 1, 0);
     expect(seen()).toEqual({ fault: null, isAtEnd: true });
+  });
+
+  it('can ignore a pending count that is too low, and then ends at two heartbeats', () => {
+    start(8, true);
+    intake.counted(0);
+    delivery(5, 1, 0);
+    control('Nats-Last-Consumer: 1');
+    delivery(6, 2, 0);
+    control('Nats-Last-Consumer: 2');
+    expect(seen()).toEqual({ fault: null, isAtEnd: false });
+    control('Nats-Last-Consumer: 2');
+    expect(seen()).toEqual({ fault: null, isAtEnd: true });
+    expect(intake.shift()).toMatchObject({ count: 2, last: 6 });
   });
 
   it('a missing delivery number: earlier messages are returned, later ones are not', () => {
