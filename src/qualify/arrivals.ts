@@ -7,9 +7,10 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
+import { SKIPPABLE } from './untested.js';
 
 /** A message that its source has held for this long was not just late. */
-const LATE_MS = 3_000;
+const LATE_MS = 1_000;
 
 export class Arrivals {
   /** The last sequence of the stream that was read. */
@@ -44,15 +45,21 @@ export class Arrivals {
     return sumOf(counts, (count) => count);
   }
 
-  /** @param held  the stream's messages after `end`, up to `last` */
-  async note(held: Copy['held'], last: number): Promise<void> {
-    const hasHoles = held.size < last - this.end;
+  /**
+   * @param held  the stream's messages after `end`, up to `last`
+   * @param markers  how many delete markers it has there
+   */
+  async note(held: Copy['held'], last: number, markers = 0): Promise<void> {
+    const hasHoles = held.size + markers < last - this.end;
     const arrived = new Set(held.values());
     for (const each of arrived) this.#read.add(each);
     this.end = last;
     this.backlog += [...arrived].filter((each) => (each?.sentMs ?? 0) < this.#beganMs).length;
     const renewals = [...this.#awaited].map(async ([origin, awaited]) => {
-      if (awaited.some((message) => arrived.has(message))) return void this.#awaited.delete(origin);
+      if (awaited.some((message) => arrived.has(message))) {
+        if (!arrived.has(awaited.at(-1)!)) this.#stream.untested.push(SKIPPABLE.newestOfSource);
+        return void this.#awaited.delete(origin);
+      }
       if (!hasHoles && (await this.#holds(origin, awaited.at(-1)))) return;
       if (!hasHoles && Date.now() - (awaited.at(-1)?.sentMs ?? 0) > LATE_MS) awaited.length = 0;
       const { publisher } = origin;

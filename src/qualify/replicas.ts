@@ -12,6 +12,7 @@ import { withRetries } from '../nats/jetstream/retry.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import { Arrivals } from './arrivals.js';
 import { limitOf, replicasOf } from './config.js';
+import { flawOfEmptied } from './emptied.js';
 import type { Published } from './ledger.js';
 import { Leftovers, together, type ReadCopy } from './leftovers.js';
 import { EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
@@ -97,7 +98,9 @@ export class Replicas {
       const leader = monitor.leaderOf(name);
       if (arrivals.missing.length > 0 && leader !== null) {
         const { last_seq: last } = streamFacts(info).state;
-        await arrivals.note(await read(leader, { first: arrivals.end + 1, last }), last);
+        const markers = new Map<number, string>();
+        const held = await read(leader, { first: arrivals.end + 1, last }, markers);
+        await arrivals.note(held, last, markers.size);
       }
       const { missing, end } = arrivals;
       if (missing.length === 0) return this.#replicasAt(end, this.#serversOf(info));
@@ -142,9 +145,24 @@ export class Replicas {
     };
     const lastOf = (): number => this.#options.monitor.furthest(name).last;
     const before = this.#stream.hasMarkers ? lastOf() : Infinity;
-    const obstacle = await this.#watch.until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS);
+    const obstacle =
+      (await this.#watch.until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS)) ??
+      (await this.#untilSeenEmpty(end));
     // The first markers of its origin may have come meanwhile.
     return before < Infinity && lastOf() > before ? null : obstacle;
+  }
+
+  /** Clients get another report than the monitor. A follower may answer with a short delay, so a flaw has to last. */
+  async #untilSeenEmpty(end: number): Promise<Obstacle | null> {
+    const obstacle = await this.#watch.until(
+      () => this.#watch.orUnavailable(flawOfEmptied(this.#stream.name, end, this.#options)),
+      () => 0,
+      EXPIRY_GRACE_MS,
+    );
+    if (obstacle?.symptom !== 'unavailable') return obstacle;
+    // That wait is too short to blame a stream that does not answer.
+    this.#stream.untested.push(SKIPPABLE.emptyInfo);
+    return null;
   }
 
   /** Waits until the stream has removed what it must not keep, on every replica. */

@@ -140,6 +140,8 @@ export const SKIPPABLE = {
   afterStall: 'the checks after the stall',
   behindSymptoms: 'damage behind the symptoms',
   expiry: 'the expiry of the last messages',
+  newestOfSource: 'the newest message of a source',
+  emptyInfo: 'the info of an emptied stream',
   writes: 'writes during the faults',
   contentWithinLimits: 'the content within the limits',
   lastValues: 'the last values of the load',
@@ -166,6 +168,7 @@ const EXCUSED = [
   SLOW_FAULT,
   SKIPPABLE.writes,
   SKIPPABLE.expiry,
+  SKIPPABLE.newestOfSource,
   SKIPPABLE.contentWithinLimits,
   SKIPPABLE.lastValues,
 ];

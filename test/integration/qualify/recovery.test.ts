@@ -17,7 +17,7 @@ import { Recovery } from '../../../src/qualify/recovery.js';
 import { Room } from '../../../src/qualify/room.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
-import { UNCONFIRMED } from '../../../src/qualify/untested.js';
+import { SKIPPABLE, UNCONFIRMED } from '../../../src/qualify/untested.js';
 import { weightsIn } from '../../../src/qualify/weights.js';
 import { Deliveries } from '../../../src/qualify/workloads/deliveries.js';
 import type { WorkloadName } from '../../../src/qualify/workloads/list.js';
@@ -155,6 +155,7 @@ it.each<[string, boolean, number, boolean]>([
   ['gets each message at once', false, Infinity, true],
   ['holds back the newest message', true, Infinity, false],
   ['holds it back until its source removes it', true, 8_000, false],
+  ['holds it back, and its source removes it after 2 s', true, 2_000, false],
   ['is late for messages that its source removes', true, -60_000, true],
 ])('a stream with sources that %s', async (_, lags, keptMs, hasArrived) => {
   const isKept = keptMs === Infinity;
@@ -173,6 +174,46 @@ it.each<[string, boolean, number, boolean]>([
     await arrivals.note(held, stored.length);
   }
   expect(arrivals.missing).toEqual(hasArrived ? [] : ['S']);
+  expect(stream.untested).toEqual(lags && hasArrived ? [SKIPPABLE.newestOfSource] : []);
+});
+
+it.each([
+  ['a delete marker', 1, 1],
+  ['a hole', 0, 2],
+])('after %s, a stream with sources has got %i markers and %i marks', async (_, markers, marks) => {
+  const { stream: origin } = await afterFaults({});
+  const { ledger, publisher } = origin;
+  const mark = vi.spyOn(publisher, 'mark').mockImplementation(() => {
+    publisher.markers = [ledger.add('S', 16, Date.now())];
+    return Promise.resolve(true);
+  });
+  const { stream, admin } = await afterFaults({ sources: [{ name: 'S' }] }, {}, { origin });
+  admin.messageAt = () => Promise.resolve({} as never);
+  const arrivals = new Arrivals(stream, admin);
+  await arrivals.note(new Map(), 0);
+  await arrivals.note(new Map(), 1, markers);
+  expect(mark).toHaveBeenCalledTimes(marks);
+});
+
+it.each<[Json | null, boolean, string | undefined]>([
+  [{}, false, undefined],
+  [{ last_seq: 0 }, false, 'last sequence'],
+  [{ messages: 2 }, false, 'counts'],
+  [{ bytes: 40 }, false, 'bytes'],
+  [{}, true, 'gets of removed messages'],
+  [null, false, undefined],
+])('an emptied stream has the info %j, and a get finds something: %s', async (own, finds, part) => {
+  const { stream, recovery, monitor, admin } = await afterFaults({ max_age: 1e9 });
+  stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 5);
+  const info = { ...(await admin.streamInfo('S')), state: { ...EMPTY, last_seq: 5, ...own } };
+  admin.streamInfo = () => (own ? Promise.resolve(info) : Promise.reject(new Error('no answer')));
+  admin.messageAt = () => Promise.resolve(finds ? ({} as never) : null);
+  vi.spyOn(monitor, 'copiesOf').mockImplementation(() => {
+    monitor.lateMs -= 60_000;
+    return new Map([['n1', { last: 5, messages: 0 }]]) as never;
+  });
+  expect((await recovery.replicas.expire())?.parts[0]).toBe(part);
+  expect(stream.untested.includes(SKIPPABLE.emptyInfo)).toBe(own === null);
 });
 
 it.each<[Json, number, string | undefined]>([
