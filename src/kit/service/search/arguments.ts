@@ -76,8 +76,14 @@ export function checkPoint(point: FaultPoint): void {
       throw ruleError('arm', "hangsFor needs fault: 'killBeforeDependencyRequest'");
   }
   parseCount('arm: confirmations', point.confirmations ?? 1, { min: 1 });
-  for (const key of ['pastAnswer', 'allHang', 'resetFirst', 'confirmations'] as const) {
-    if ((point[key] ?? false) !== false && point.hangsFor === undefined)
+  if (
+    point.confirmations !== undefined &&
+    point.hangsFor === undefined &&
+    point.refusedFirst !== true
+  )
+    throw ruleError('arm', "confirmations needs hangsFor, such as '5s', or refusedFirst: true");
+  for (const key of ['pastAnswer', 'allHang', 'resetFirst'] as const) {
+    if (point[key] === true && point.hangsFor === undefined)
       throw ruleError('arm', `${key} needs hangsFor, such as '5s'`);
   }
   if (point.laterRequests !== undefined) {

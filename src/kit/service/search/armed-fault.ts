@@ -13,7 +13,7 @@ import { leaveAlone, shareTheRest } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
 import { outageMsOf } from './effects/dependency.js';
-import { hangMsOf } from './effects/hang.js';
+import { awaitsRepeat, hangMsOf } from './effects/hang.js';
 import { refusalMsOf } from './effects/refused-kill.js';
 import { haveComeAgain, withReceiver } from './effects/hand-over.js';
 import type { Shape } from './exchange-shapes.js';
@@ -213,6 +213,7 @@ export class ArmedFault {
     const { hits } = this.#fault;
     if (hits === 'publish') return GIVES_UP_MS.publish;
     if (hits === 'dependency') return outageMsOf(this.#options) + GIVES_UP_MS.exchange;
+    if (awaitsRepeat(this.#point)) return null;
     if (this.#answerMs > 0) return this.#answerMs + AFTER_A_HANG_MS;
     return hits === 'exchange' ? GIVES_UP_MS.exchange : null;
   }

@@ -170,12 +170,13 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       await (on.point.refusedFirst === true ? killWhileRefused(on) : killUntilDue(on)),
     proof: (seen, on) =>
       'refused' in seen
-        ? refusedUntilTheKill(seen)
+        ? refusedUntilTheKill(seen, on)
         : whileDue(ending.endedWithoutTheFrame)(seen, on),
     happens:
       'The service is killed, and its message is lost. In the handler of a durable consumer, it also has the trial `due at its start`. ' +
       'In one more (`after a refusal`), its publishes to a stream on that kind of subject get "no responders" for 1 s before the kill. ' +
-      'If the handler publishes there again, another refuses only that message. If the message comes again, each also has a trial with twice the time of the slowest handler, from 1 s to 10 s.',
+      'If the handler publishes there again, another refuses only that message. If the message comes again, each also has a trial with twice the time of the slowest handler, from 1 s to 10 s. ' +
+      'If the service confirms messages meanwhile, further kills come at each of the first three (`until confirmation 1`).',
     shows: 'Its connections closed. A pass counts the refusals.',
     finds: 'It marks a message as sent too early, or repeats a failed publish only from memory.',
   }),
@@ -229,7 +230,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     hits: 'publish',
     points: withEachResponse(atFrames('publish', { tries: 1, toStream: true, edges: ['last'] })),
     effect: connection.refusePublishes,
-    proof: connection.refusedOnOpenConnection,
+    proof: connection.refusedWithFallback,
     happens:
       'For 1 s no stream takes its publishes on one kind of subject. They get "no responders", as during an election. ' +
       'In a second trial (`error response`) only one message and its retries get the JetStream error 10023, "insufficient resources". ' +
@@ -238,7 +239,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'In a fourth (`no quorum`) none gets a response for 10 s, as if that leader had lost its quorum. ' +
       'In a fifth (`for long`) all get "no responders" for 10 s. ' +
       'If the handler publishes on that kind of subject again, a sixth (`only that message`) has "no responders" for one message and its retries, for 10 s where the fifth applies. ' +
-      'There a seventh (`dropped`) gives them no response.',
+      'It also follows the first, for 1 s, if the service has tried another kind of subject that was refused too. ' +
+      'Where the sixth lasts 10 s, a seventh (`dropped`) gives them no response.',
     shows:
       'The connection stayed open, and a request was refused or left unanswered. A pass counts them.',
     finds:
@@ -282,7 +284,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
       'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer. ' +
       'At up to four exchanges of each kind of message, also of its last, and at four others, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 5.5 s, or for 1 s where no answer follows. ' +
-      'If one of them hangs and no answer comes, two more trials let them pass (`later requests pass`), and reset them too.',
+      'If one of them hangs and no answer comes, two more trials let them pass (`later requests pass`), and reset them too. ' +
+      'If a request of the test gets a reply or none, one more lets the test repeat it to that process, and ends at the next confirmation.',
     shows:
       'The request was withheld, and the connections of the service closed. A pass says how long it hung.',
     finds:

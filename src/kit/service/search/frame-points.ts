@@ -15,6 +15,11 @@ export function isFinalAnswer({ kind, rejection }: Step): boolean {
   return FINAL_FRAMES.includes(kind) && rejection !== 'busy';
 }
 
+/** Whether it tells the sender that its message is done. */
+export function isConfirmation(step: Step): boolean {
+  return isFinalAnswer(step) && step.rejection === undefined;
+}
+
 const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   ack: 'no service acknowledged a message',
   term: 'no service terminated a message',

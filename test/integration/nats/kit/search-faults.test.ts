@@ -67,6 +67,11 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'marks first', checks: 'results', says: LOST },
     { mistake: 'marks its last message first', checks: 'results', says: LOST },
     { mistake: 'retries a publish from memory', checks: 'results', says: 'refusedFirst: true' },
+    {
+      mistake: 'confirms before it spools a refused publish',
+      checks: 'results',
+      says: 'confirmations: 1',
+    },
     { mistake: 'retries from memory, and works on', checks: 'results', says: 'refusedFor' },
     {
       mistake: 'retries from memory before a second publish',
@@ -125,6 +130,12 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       mistake: 'ignores a time-out before a second publish',
       checks: 'results',
       says: "response: 'dropped'",
+    },
+    {
+      mistake: 'takes no responders for a wrong subject',
+      checks: 'results',
+      results: { subjects: ['results.>'] },
+      says: "response: 'electionEnds'",
     },
     { mistake: 'keeps only the latest, and ignores errors', says: 'publish 4' },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },

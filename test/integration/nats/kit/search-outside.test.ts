@@ -13,6 +13,7 @@ const searches = new Searches();
 afterAll(() => searches[Symbol.dispose]());
 
 const IDS = ['a', 'b', 'c', 'd'];
+const REPEAT = 'after a reset, hanging for 5500ms, past the answer, until confirmation 1';
 const PROGRAM = ['node', 'stored.mjs'];
 
 type Client = 'stream' | 'request' | 'door' | 'plain fetch';
@@ -24,8 +25,8 @@ async function send(nats: NatsFixture, client: Client, env: object): Promise<voi
     return jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
   }
   if (client === 'request') {
-    await nats.service(PROGRAM, { ...IN_FIXTURES, env: { ...env } });
-    for (const id of IDS) await nats.request('add', id);
+    await nats.service(PROGRAM, { ...IN_FIXTURES, env: { ...env, CLIENT: client } });
+    for (const id of IDS) while ((await nats.request('add', id)).text === 'try again');
     return;
   }
   const api = await nats.http();
@@ -145,6 +146,13 @@ onServers('the search outside NATS', () => {
         'tries twice, and then from memory',
         "laterRequests: 'reset'",
       ],
+      ['killBeforeDependencyRequest', 'request', 'confirms a repeat from memory', REPEAT],
+      [
+        'killBeforeDependencyRequest',
+        'request',
+        'confirms a repeat from memory, after a silence',
+        REPEAT,
+      ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],
@@ -251,6 +259,23 @@ onServers('the search outside NATS', () => {
       // Quick handlers can look like a batch, which gets each point twice.
       expect(new Set(last.map(({ point }) => point!.exchange))).toEqual(new Set([1, 2, 3, 4]));
     });
+
+    it.each(['replies with an error', 'keeps a silence'])(
+      'a correct service that %s survives the repeat',
+      (habit) =>
+        withNats(async (context) => {
+          const point = { fault: 'killBeforeDependencyRequest', nth: 2, hangsFor: '3s' } as const;
+          context.nats.arm({
+            ...point,
+            resetFirst: true,
+            pastAnswer: true,
+            confirmations: 1,
+            hold: 0,
+          });
+          await testOf('request', habit)(context);
+          expect(context.nats.armed!.proof.miss).toBeNull();
+        }, searches.onOneServer()),
+    );
 
     it("a goodbye in the test's own stop gets no fault, and hides no last message", async () => {
       const test: SearchedTest = async ({ nats }) => {

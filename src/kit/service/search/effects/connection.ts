@@ -39,6 +39,8 @@ interface BreakAtWork extends Break {
 
 interface Refusal extends Observed {
   readonly refused: number;
+  /** Whether it has also met another kind of subject. */
+  readonly metOthers?: boolean;
 }
 
 /**
@@ -120,8 +122,14 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { isLong: isOutage, unanswered } = responseOf(point);
   const forMs = isOutage ? OUTAGE_MS : REFUSED_FOR_MS;
   const untilMs = Date.now() + forMs;
+  const fits = refusedBy(on);
+  let metOthers = false;
   const refusal: Rule = {
-    fits: refusedBy(on),
+    fits: (publish) => {
+      if (!fits(publish)) return false;
+      metOthers ||= withoutIds(publish.subject) !== withoutIds(subject);
+      return true;
+    },
     untilMs,
     isOutage,
     ...(point.response === 'error' && { body: errorResponse(subject, parts.traffic.steps) }),
@@ -136,7 +144,7 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   }
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
   await passes(forMs, parts.signal);
-  return { endedMs: Date.now(), refused: sumOf(observers, ({ refused }) => refused) };
+  return { endedMs: Date.now(), refused: sumOf(observers, ({ refused }) => refused), metOthers };
 }
 
 /**
@@ -170,8 +178,18 @@ function errorResponse(subject: string, steps: readonly Step[]): string {
   });
 }
 
-/** @internal */
-export function refusedOnOpenConnection({ refused }: Refusal, { point }: Injection): Proof {
+/**
+ * A service may turn to another subject after an error, such as that of its dead letters. An election can end in between.
+ *
+ * @internal
+ */
+export function refusedWithFallback(seen: Refusal, on: Injection): Proof {
+  const proof = refusedOnOpenConnection(seen, on);
+  const hasFallback = seen.metOthers === true && on.point.response === undefined;
+  return hasFallback ? { ...proof, further: [{ response: 'electionEnds' }] } : proof;
+}
+
+function refusedOnOpenConnection({ refused }: Refusal, { point }: Injection): Proof {
   const [attempts, length] = [counted(refused, 'attempt'), duration(OUTAGE_MS, 0)];
   const seen = {
     noResponders: `${attempts} refused`,

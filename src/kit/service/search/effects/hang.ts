@@ -6,7 +6,7 @@ import { timestamp } from '../../clock.js';
 import { messageKey } from '../../proxy/in-hand.js';
 import type { Step, TimedStep } from '../../proxy/traffic.js';
 import type { FaultPoint } from '../fault-point.js';
-import { isFinalAnswer } from '../frame-points.js';
+import { isConfirmation, isFinalAnswer } from '../frame-points.js';
 import type { Injection, Proof } from '../injection.js';
 import { breakExchange, withheld } from './dependency.js';
 import { endProcess, type Ending } from './process.js';
@@ -33,6 +33,11 @@ interface Hang extends Ending {
 
 export function hangMsOf({ hangsFor }: FaultPoint): number {
   return hangsFor === undefined ? 0 : parsePositiveDuration('hangsFor', hangsFor);
+}
+
+/** Whether the process that has met the error is to get its request again. */
+export function awaitsRepeat({ resetFirst, confirmations }: FaultPoint): boolean {
+  return resetFirst === true && confirmations !== undefined;
 }
 
 function laterRequestsOf({
@@ -108,9 +113,7 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
 /** The first answer to the message itself does not count: it may have its error in the body, where lockstep cannot see it. */
 function confirmationsIn(own: readonly TimedStep[], struck: Step): TimedStep[] {
   const first = own.find((each) => messageKey(each) === messageKey(struck));
-  return own.filter(
-    (each) => each !== first && isFinalAnswer(each) && each.rejection === undefined,
-  );
+  return own.filter((each) => each !== first && isConfirmation(each));
 }
 
 /** @internal */
@@ -118,7 +121,7 @@ export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
   const proof = withheld(hang, on);
   if (proof.miss !== null || on.point.hangsFor === undefined) return proof;
   const text = `${proof.text}, after ${duration(hang.hungMs)}`;
-  if (on.point.resetFirst === true) return { ...proof, text, further: afterReset(hang, on.point) };
+  if (on.point.resetFirst === true) return { ...proof, text, further: afterReset(hang, on) };
   if (on.point.confirmations !== undefined) {
     const isMet = hang.confirmed.length >= on.point.confirmations;
     return {
@@ -164,10 +167,18 @@ function atConfirmations({ confirmed, hungMs }: Hang): Partial<FaultPoint>[] {
   );
 }
 
-/** The request that hangs may have kept it from an answer: the next one of its handler, or a retry before it gives up. */
-function afterReset({ wasCutShort, heldLater }: Hang, point: FaultPoint): Partial<FaultPoint>[] {
-  const isOpen = heldLater && !wasCutShort && point.laterRequests === undefined;
-  return isOpen ? [{ laterRequests: 'pass' }, { laterRequests: 'reset' }] : [];
+/**
+ * The request that hangs may have kept it from an answer: the next one of its handler, or a retry before it gives up.
+ * And an error can leave a state in memory from which it confirms a repeated request. No repeat has come yet if it has sent
+ * nothing, or a reply, which may have been an error.
+ */
+function afterReset(hang: Hang, { point, step }: Injection): Partial<FaultPoint>[] {
+  const { wasCutShort, heldLater, endedAfterMs } = hang;
+  if (awaitsRepeat(point) || point.laterRequests === 'pass') return [];
+  if (heldLater && !wasCutShort && point.laterRequests === undefined)
+    return [{ laterRequests: 'pass' }, { laterRequests: 'reset' }];
+  const mayRepeat = step?.kind === 'request' && (wasCutShort || endedAfterMs === null);
+  return mayRepeat ? [{ pastAnswer: true, confirmations: 1, hold: 0 }] : [];
 }
 
 function hangingFor(ms: number): Partial<FaultPoint> {

@@ -3,7 +3,7 @@ import { ClientObserver } from '../../../../../src/kit/service/proxy/client-obse
 import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import {
-  refusedOnOpenConnection,
+  refusedWithFallback,
   refusePublishes,
 } from '../../../../../src/kit/service/search/effects/connection.js';
 
@@ -48,7 +48,7 @@ it('without a leader, the first publish gets no response, and its retry is await
   const refusal = refusePublishes(on);
   there.write('SUB _INBOX.* 1\r\nPUB out _INBOX.1 1\r\na\r\n');
   expect(traffic.steps).toMatchObject([{ kind: 'publish', isLost: true }]);
-  expect(refusedOnOpenConnection(await refusal, on)).toMatchObject({
+  expect(refusedWithFallback(await refusal, on)).toMatchObject({
     text: '1 attempt unanswered and 0 refused in 10 s, with the connection open',
   });
   vi.setSystemTime(9_000);
