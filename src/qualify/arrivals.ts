@@ -57,11 +57,14 @@ export class Arrivals {
     this.backlog += [...arrived].filter((each) => (each?.sentMs ?? 0) < this.#beganMs).length;
     const renewals = [...this.#awaited].map(async ([origin, awaited]) => {
       if (awaited.some((message) => arrived.has(message))) {
-        if (!arrived.has(awaited.at(-1)!)) this.#stream.untested.push(SKIPPABLE.newestOfSource);
+        const newest = awaited.at(-1)!;
+        // A delete marker is a further message too.
+        if (!arrived.has(newest) || (origin.mayHoldMarkers && isLate(newest)))
+          this.#stream.untested.push(SKIPPABLE.newestOfSource);
         return void this.#awaited.delete(origin);
       }
       if (!hasHoles && (await this.#holds(origin, awaited.at(-1)))) return;
-      if (!hasHoles && Date.now() - (awaited.at(-1)?.sentMs ?? 0) > LATE_MS) awaited.length = 0;
+      if (!hasHoles && isLate(awaited.at(-1))) awaited.length = 0;
       const { publisher } = origin;
       if (!(await publisher.mark())) return;
       const newest = publisher.markers.findLast((each) => this.#stream.subjectOf(each) !== null);
@@ -74,4 +77,8 @@ export class Arrivals {
     if (message === undefined) return false;
     return (await this.#admin.messageAt(name, message.seq!).catch(() => null)) !== null;
   }
+}
+
+function isLate(message: Published | undefined): boolean {
+  return Date.now() - (message?.sentMs ?? 0) > LATE_MS;
 }

@@ -1,28 +1,32 @@
-/** What clients learn of a stream whose replicas all report that they are empty. */
+/** What clients learn of a stream whose leader reports that it is empty. No reading has messages to refute that. */
+import { maxOf, minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import type { RecoveryOptions } from './stall-watch.js';
 import type { Obstacle } from './symptoms.js';
 
-/**
- * Null: its info and a get agree with them, or it has messages again. Errors: timeout, originRefused.
- *
- * @param end  the last sequence that it has to keep; 0: none
- */
+/** Null: its info and a get agree with its replicas, or it is not empty. Errors: timeout, originRefused. */
 export async function flawOfEmptied(
   name: string,
-  end: number,
   { admin, monitor }: Pick<RecoveryOptions, 'admin' | 'monitor'>,
 ): Promise<Obstacle | null> {
-  const { messages, bytes, last_seq: last } = streamFacts(await admin.streamInfo(name)).state;
-  const isGiven = last > 0 && (await admin.messageAt(name, last)) !== null;
-  if ([...monitor.copiesOf(name).values()].some((copy) => copy.messages > 0)) return null;
-  if (last < end) {
-    const what = `its info has ${grouped(last)} as the last sequence, instead of ${grouped(end)}`;
-    return flaw('last sequence', end - last, what);
+  const copies = monitor.copiesOf(name);
+  if (copies.get(monitor.leaderOf(name) ?? '')?.messages !== 0) return null;
+  const { state } = streamFacts(await admin.streamInfo(name));
+  const { messages, bytes, first_seq: first, last_seq: last } = state;
+  const ends = Array.from(copies.values(), (copy) => copy.last);
+  const end = Math.min(Math.max(last, minOf(ends)), maxOf(ends));
+  if (last !== end) {
+    const what = `its info ends at ${grouped(last)}, not at ${grouped(end)}`;
+    return flaw('last sequence', Math.abs(end - last), what);
+  }
+  if (first > last + 1) {
+    const what = `its info begins at ${grouped(first)} and ends at ${grouped(last)}`;
+    return flaw('first sequence', first - last - 1, what);
   }
   if (messages > 0) return flaw('counts', messages, `its info has ${counted(messages, 'message')}`);
   if (bytes > 0) return flaw('bytes', bytes, `its info has ${counted(bytes, 'byte')}`);
+  const isGiven = last > 0 && (await admin.messageAt(name, last)) !== null;
   return isGiven ? flaw('gets of removed messages', 1, `a get finds ${grouped(last)}`) : null;
 }
 

@@ -145,7 +145,9 @@ async function atRest(
   judgement: Judgement,
   options: JudgeOptions,
 ): Promise<Judgement> {
-  const obstacle = goesOn(judgement) ? await new Replicas(stream, options).expire() : null;
+  if (!goesOn(judgement)) return judgement;
+  const replicas = new Replicas(stream, options);
+  const obstacle = (await replicas.expire()) ?? (await replicas.showEmptiness());
   return withReasons(judgement, obstacle === null ? [] : [symptomOf(obstacle)]);
 }
 

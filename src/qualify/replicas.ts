@@ -11,7 +11,7 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import { Arrivals } from './arrivals.js';
-import { limitOf, replicasOf } from './config.js';
+import { isQueue, limitOf, replicasOf } from './config.js';
 import { flawOfEmptied } from './emptied.js';
 import type { Published } from './ledger.js';
 import { Leftovers, together, type ReadCopy } from './leftovers.js';
@@ -145,23 +145,22 @@ export class Replicas {
     };
     const lastOf = (): number => this.#options.monitor.furthest(name).last;
     const before = this.#stream.hasMarkers ? lastOf() : Infinity;
-    const obstacle =
-      (await this.#watch.until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS)) ??
-      (await this.#untilSeenEmpty(end));
+    const obstacle = await this.#watch.until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS);
     // The first markers of its origin may have come meanwhile.
     return before < Infinity && lastOf() > before ? null : obstacle;
   }
 
-  /** Clients get another report than the monitor. A follower may answer with a short delay, so a flaw has to last. */
-  async #untilSeenEmpty(end: number): Promise<Obstacle | null> {
-    const obstacle = await this.#watch.until(
-      () => this.#watch.orUnavailable(flawOfEmptied(this.#stream.name, end, this.#options)),
-      () => 0,
-      EXPIRY_GRACE_MS,
-    );
+  /** If its leader is empty, waits until clients learn the same. A report may be older than an answer. */
+  async showEmptiness(): Promise<Obstacle | null> {
+    const { name, config, untested } = this.#stream;
+    // The last acknowledgements may have come since the last poll.
+    if (isQueue(config)) await this.#options.monitor.refresh();
+    const attempt = (): Promise<Obstacle | null> =>
+      this.#watch.orUnavailable(flawOfEmptied(name, this.#options));
+    const obstacle = await this.#watch.until(attempt, () => 0, EXPIRY_GRACE_MS);
     if (obstacle?.symptom !== 'unavailable') return obstacle;
     // That wait is too short to blame a stream that does not answer.
-    this.#stream.untested.push(SKIPPABLE.emptyInfo);
+    untested.push(SKIPPABLE.emptyInfo);
     return null;
   }
 

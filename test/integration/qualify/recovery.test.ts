@@ -195,16 +195,36 @@ it.each([
   expect(mark).toHaveBeenCalledTimes(marks);
 });
 
+it.each<[Json, number, boolean]>([
+  [{ max_age: 1e9, subject_delete_marker_ttl: 1e9 }, 20_000, true],
+  [{ max_age: 1e9, subject_delete_marker_ttl: 1e9 }, -60_000, false],
+  [{}, 20_000, false],
+])('the newest message of %j arrives after %i ms, which is named: %s', async (own, ms, isNamed) => {
+  const { stream: origin } = await afterFaults(own);
+  const { ledger, publisher } = origin;
+  ledger.add('S', 16, 0);
+  publisher.markers = [ledger.add('S', 16, Date.now() - ms)];
+  vi.spyOn(publisher, 'mark').mockResolvedValue(true);
+  const { stream, admin } = await afterFaults({ sources: [{ name: 'S' }] }, {}, { origin });
+  const arrivals = new Arrivals(stream, admin);
+  await arrivals.note(new Map(), 0);
+  await arrivals.note(new Map([[1, publisher.markers[0]!]]), 1);
+  expect(arrivals.missing).toEqual([]);
+  expect(stream.untested.includes(SKIPPABLE.newestOfSource)).toBe(isNamed);
+});
+
 it.each<[Json | null, boolean, string | undefined]>([
   [{}, false, undefined],
   [{ last_seq: 0 }, false, 'last sequence'],
+  [{ last_seq: 6 }, false, 'last sequence'],
+  [{ first_seq: 6 }, false, undefined],
+  [{ first_seq: 7 }, false, 'first sequence'],
   [{ messages: 2 }, false, 'counts'],
   [{ bytes: 40 }, false, 'bytes'],
   [{}, true, 'gets of removed messages'],
   [null, false, undefined],
 ])('an emptied stream has the info %j, and a get finds something: %s', async (own, finds, part) => {
-  const { stream, recovery, monitor, admin } = await afterFaults({ max_age: 1e9 });
-  stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 5);
+  const { stream, recovery, monitor, admin } = await afterFaults({});
   const info = { ...(await admin.streamInfo('S')), state: { ...EMPTY, last_seq: 5, ...own } };
   admin.streamInfo = () => (own ? Promise.resolve(info) : Promise.reject(new Error('no answer')));
   admin.messageAt = () => Promise.resolve(finds ? ({} as never) : null);
@@ -212,7 +232,7 @@ it.each<[Json | null, boolean, string | undefined]>([
     monitor.lateMs -= 60_000;
     return new Map([['n1', { last: 5, messages: 0 }]]) as never;
   });
-  expect((await recovery.replicas.expire())?.parts[0]).toBe(part);
+  expect((await recovery.replicas.showEmptiness())?.parts[0]).toBe(part);
   expect(stream.untested.includes(SKIPPABLE.emptyInfo)).toBe(own === null);
 });
 
@@ -293,6 +313,17 @@ it('a stream that max_age has emptied keeps its last sequence', async () => {
     return new Map([['n1', { last: 0, messages: 0 }]]) as never;
   });
   expect((await recovery.replicas.expire())?.text).toContain('n1 stays at 0 of 5');
+});
+
+it('a queue that has drained since the last poll counts as empty', async () => {
+  const { recovery, monitor } = await afterFaults({ retention: 'workqueue' });
+  let messages = 1;
+  monitor.refresh = () => Promise.resolve(void (messages = 0));
+  vi.spyOn(monitor, 'copiesOf').mockImplementation(() => {
+    monitor.lateMs -= 60_000;
+    return new Map([['n1', { last: 5, messages }]]) as never;
+  });
+  expect((await recovery.replicas.showEmptiness())?.text).toContain('its info ends at 0, not at 5');
 });
 
 it('a replica with other settings is still read', async () => {
