@@ -531,7 +531,7 @@ describe('the paths through a handler', () => {
     const kills = pointsOf({ ...own, slowestHandlerMs }, 'killBeforePublish')
       .filter(({ refusedFirst }) => refusedFirst)
       .map(({ nth, response, refusedFor }) => [nth, response, refusedFor].join());
-    const places = ['3,', '3,electionEnds', '4,', '9,', '9,electionEnds', '10,'];
+    const places = ['3,', '4,', '9,', '10,'];
     expect(kills.sort()).toEqual(
       places.flatMap((at) => lengths.map((ms) => [at, ms].join())).sort(),
     );

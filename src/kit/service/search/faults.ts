@@ -175,8 +175,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     happens:
       'The service is killed, and its message is lost. In the handler of a durable consumer, it also has the trial `due at its start`. ' +
       'In one more (`after a refusal`), its publishes to a stream on that kind of subject get "no responders" for 1 s before the kill. ' +
-      'If the handler publishes there again, another refuses only that message. If the message comes again, each also has a trial with twice the time of the slowest handler, from 1 s to 10 s. ' +
-      'If the service confirms messages meanwhile, further kills come at each of the first three (`until confirmation 1`).',
+      'If that meets other messages too, another refuses only that one. If the message comes again, each also has a trial with twice the time of the slowest handler, from 1 s to 10 s. ' +
+      'If the service confirms messages meanwhile, further kills come at each of the first three, and at a late one (`until confirmation 1`).',
     shows: 'Its connections closed. A pass counts the refusals.',
     finds: 'It marks a message as sent too early, or repeats a failed publish only from memory.',
   }),
@@ -284,8 +284,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
       'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer. ' +
       'At up to four exchanges of each kind of message, also of its last, and at four others, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 5.5 s, or for 1 s where no answer follows. ' +
-      'If one of them hangs and no answer comes, two more trials let them pass (`later requests pass`), and reset them too. ' +
-      'If a request of the test gets a reply or none, one more lets the test repeat it to that process, and ends at the next confirmation.',
+      'If a request of the test gets a reply or none, one more lets the test repeat it to that process, and ends when a repeat is confirmed. ' +
+      'If a later request hangs in either, two more trials let them pass (`later requests pass`), and reset them too.',
     shows:
       'The request was withheld, and the connections of the service closed. A pass says how long it hung.',
     finds:

@@ -58,11 +58,7 @@ export function alsoRefusedFirst(toStreams: PointFinder, find: PointFinder): Poi
     if ('cause' in found || 'cause' in stored) return found;
     const { baseline } = setting;
     const all = stored.map((goal) => withLastIfRepeated(goal, baseline, Infinity));
-    const followed = all.filter(({ points }) => isFollowedInHandler(points[0]!, baseline));
-    const goals = goalsWith({ refusedFirst: true }, [
-      ...all,
-      ...goalsWith({ response: 'electionEnds' }, followed),
-    ]);
+    const goals = goalsWith({ refusedFirst: true }, all);
     // The kill has to follow the ack. But a NATS request may rightly fail after a longer refusal.
     const ms = Math.min(OUTAGE_MS, Math.ceil(2 * baseline.slowestHandlerMs));
     const slow = goals.filter(

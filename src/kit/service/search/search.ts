@@ -17,7 +17,7 @@ import { ARM_OPTIONS, type ArmOptions, type FaultPoint, type ServiceFault } from
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
 import { runInLanes } from './lanes.js';
 import { isSlow, planSearch, untimed, type PlannedTrial, type PlanOptions } from './plan.js';
-import { pinLine } from './point-text.js';
+import { pinLine, pointKey } from './point-text.js';
 import { Progress } from './progress.js';
 import type { SearchFailure, SearchReport } from './report.js';
 import { resultLines } from './result-lines.js';
@@ -265,6 +265,7 @@ export class Search {
       if (run.failure !== null) break;
       for (const fields of level < FURTHER_LEVELS ? (run.proof?.further ?? []) : []) {
         const point = { ...run.aim, ...fields };
+        if (waiting.some((each) => pointKey(each.trial.point) === pointKey(point))) continue;
         const isUntimed = trial.isUntimed === true || fields.hold === 0;
         waiting.push({ trial: { ...trial, point, isUntimed }, level: level + 1 });
       }

@@ -26,7 +26,8 @@ async function send(nats: NatsFixture, client: Client, env: object): Promise<voi
   }
   if (client === 'request') {
     await nats.service(PROGRAM, { ...IN_FIXTURES, env: { ...env, CLIENT: client } });
-    for (const id of IDS) while ((await nats.request('add', id)).text === 'try again');
+    for (const id of IDS)
+      while ((await nats.request('add', id)).text === 'try again') await nats.request('status', id);
     return;
   }
   const api = await nats.http();

@@ -158,8 +158,12 @@ export function refusedBy({ point, step }: Injection): Rule['fits'] {
   return ({ subject }) => matches(pattern, subject);
 }
 
-/** Fits the first message with this label, and its retries. */
-function repeatsOf(label: string): Rule['fits'] {
+/**
+ * Fits the first message with this label, and its retries.
+ *
+ * @internal
+ */
+export function repeatsOf(label: string): Rule['fits'] {
   let identity: string | undefined;
   return (each) => {
     if (each.label === label) identity ??= each.identity;

@@ -8,6 +8,7 @@ import type { Step, TimedStep } from '../../proxy/traffic.js';
 import type { FaultPoint } from '../fault-point.js';
 import { isConfirmation, isFinalAnswer } from '../frame-points.js';
 import type { Injection, Proof } from '../injection.js';
+import { withoutIds } from '../sites.js';
 import { breakExchange, withheld } from './dependency.js';
 import { endProcess, type Ending } from './process.js';
 
@@ -28,7 +29,7 @@ interface Hang extends Ending {
   /** Whether a later request was withheld too. */
   readonly heldLater: boolean;
   /** The further messages that it has confirmed meanwhile, each with the time since the request. */
-  readonly confirmed: readonly { readonly afterMs: number; readonly isAlike: boolean }[];
+  readonly confirmed: readonly { readonly afterMs: number; readonly subject: string }[];
 }
 
 export function hangMsOf({ hangsFor }: FaultPoint): number {
@@ -76,7 +77,10 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
     steps
       .slice(from)
       .filter((each) => each.service === step?.service && each.handling !== undefined);
-  const confirmations = (): TimedStep[] => (step === null ? [] : confirmationsIn(ownEnds(), step));
+  // The test may ask something else before it repeats its request.
+  const counts = (each: TimedStep): boolean => !awaitsRepeat(point) || isEnd(each);
+  const confirmations = (): TimedStep[] =>
+    step === null ? [] : confirmationsIn(ownEnds().filter(counts), step);
   const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
   const isOver = (): boolean =>
     (point.pastAnswer !== true && isAnswered()) ||
@@ -104,7 +108,7 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
     endedAfterMs: endedMs === undefined ? null : endedMs - beganMs,
     confirmed: confirmations().map(({ atMs, subject }) => ({
       afterMs: atMs - beganMs,
-      isAlike: subject === step!.subject,
+      subject,
     })),
   };
   return { ...(await endProcess('SIGKILL', on)), ...seen, ...times };
@@ -131,7 +135,7 @@ export function hungUntilTheKill(hang: Hang, on: Injection): Proof {
     };
   }
   const further = [
-    ...atConfirmations(hang),
+    ...atConfirmations(hang, on),
     ...(on.point.pastAnswer === true ? [] : aroundAnswer(hang)),
   ];
   return { ...proof, text, further };
@@ -158,8 +162,10 @@ function aroundAnswer({ endedAfterMs, hungMs, wasCutShort, wentOn }: Hang): Part
  * A confirmation is a promise from its first moment on, and a later time-out may make up for it. Kills come at
  * the first one, and at the first of a message of the same kind, such as a repeat.
  */
-function atConfirmations({ confirmed, hungMs }: Hang): Partial<FaultPoint>[] {
-  const firstAlike = confirmed.findIndex(({ isAlike }) => isAlike);
+function atConfirmations({ confirmed, hungMs }: Hang, { step }: Injection): Partial<FaultPoint>[] {
+  const firstAlike = confirmed.findIndex(
+    ({ subject }) => withoutIds(subject) === withoutIds(step!.subject),
+  );
   return confirmed.flatMap(({ afterMs }, at) =>
     (at === 0 || at === firstAlike) && hungMs - afterMs > 2 * UNDER_WAY_MS
       ? { confirmations: at + 1, pastAnswer: true }
@@ -168,17 +174,19 @@ function atConfirmations({ confirmed, hungMs }: Hang): Partial<FaultPoint>[] {
 }
 
 /**
- * The request that hangs may have kept it from an answer: the next one of its handler, or a retry before it gives up.
- * And an error can leave a state in memory from which it confirms a repeated request. No repeat has come yet if it has sent
- * nothing, or a reply, which may have been an error.
+ * A request that hangs may have kept it from a confirmation: the next one of its handler, or a retry before it gives up.
+ * And an error can leave a state in memory from which it confirms a repeated request. No repeat has come yet if it has
+ * sent nothing, or a reply, which may have been an error.
  */
 function afterReset(hang: Hang, { point, step }: Injection): Partial<FaultPoint>[] {
   const { wasCutShort, heldLater, endedAfterMs } = hang;
-  if (awaitsRepeat(point) || point.laterRequests === 'pass') return [];
-  if (heldLater && !wasCutShort && point.laterRequests === undefined)
-    return [{ laterRequests: 'pass' }, { laterRequests: 'reset' }];
-  const mayRepeat = step?.kind === 'request' && (wasCutShort || endedAfterMs === null);
-  return mayRepeat ? [{ pastAnswer: true, confirmations: 1, hold: 0 }] : [];
+  const isHeldUp = heldLater && point.laterRequests === undefined;
+  const isSilent = endedAfterMs === null && !isHeldUp;
+  const mayRepeat = step?.kind === 'request' && !awaitsRepeat(point) && (wasCutShort || isSilent);
+  return [
+    ...(isHeldUp ? ([{ laterRequests: 'pass' }, { laterRequests: 'reset' }] as const) : []),
+    ...(mayRepeat ? [{ pastAnswer: true, confirmations: 1, hold: 0 }] : []),
+  ];
 }
 
 function hangingFor(ms: number): Partial<FaultPoint> {
