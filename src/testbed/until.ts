@@ -38,7 +38,9 @@ export async function until<T>(
 ): Promise<T> {
   checkKeys(what, options, ['within']);
   const withinMs = parsePositiveDuration('within', options.within ?? WITHIN_DEFAULT);
-  const endMs = performance.now() - pausedMs() + withinMs;
+  // In this order, a thread that is held up between the two readings only lengthens the wait.
+  const pausedBeforeMs = pausedMs();
+  const endMs = performance.now() - pausedBeforeMs + withinMs;
   const isOver = (seen: Look<T>): boolean =>
     'value' in seen || performance.now() - pausedMs() > endMs;
   const found = await poll({ withinMs: Infinity, everyMs }, look, isOver);
