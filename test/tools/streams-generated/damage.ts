@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DiscardPolicy, type JetStreamManager, type NatsConnection, type StreamState } from 'nats';
+import { passes } from '../../../src/io/waits.js';
 
 export const DAMAGES = [
   'purge',
@@ -113,17 +114,25 @@ async function apply(
 }
 
 /**
- * A server does not write down what a limit removes, so it finds such messages again after a kill.
+ * A server does not write down what a limit removes, so it finds such messages again after a kill. A limit may
+ * remove them right afterwards, so no request waits for the time-out of one that the kill has lost.
  *
  * @param known  the state just before the twin was asked. The messages may expire soon after it.
  */
 async function comesBack(
-  site: Site,
+  { streams, name, signal }: Site,
   seqs: readonly number[],
   known: StreamState,
 ): Promise<boolean> {
   const holdsOne = (state: StreamState): boolean => seqsOf(state).some((seq) => seqs.includes(seq));
-  return holdsOne(known) || (await stateOf(site, site.name, holdsOne).catch(() => null)) !== null;
+  const seen = { isBack: holdsOne(known) };
+  while (!seen.isBack && (await passes(RETRY_MS, signal))) {
+    streams.info(name, { deleted_details: true }).then(
+      ({ state }) => (seen.isBack ||= holdsOne(state)),
+      () => undefined,
+    );
+  }
+  return seen.isBack;
 }
 
 /** Waits for a state. Errors: those of `sleep`, at the end of the run. */
