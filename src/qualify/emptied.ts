@@ -1,4 +1,4 @@
-/** What clients learn of a stream whose leader reports that it is empty. No reading has messages to refute that. */
+/** Checks the info and a get of an empty stream against the reports of its replicas. */
 import { maxOf, minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import { streamFacts } from '../verify/stream-facts.js';
