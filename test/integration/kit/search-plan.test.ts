@@ -1422,7 +1422,7 @@ describe('the result', () => {
       ...proved(''),
       later,
     }));
-    expect(last).toContain(': a difference among the subjects of in.created.* and in.paid.*;');
+    expect(last).toContain('; a difference among the subjects of in.created.* and in.paid.*;');
     expect(last).toContain('new messages of in.created.* after serverRestart');
   });
 
@@ -1705,7 +1705,7 @@ describe('the result', () => {
         { trial: { point, outcome: 'passed' }, proof: proved(''), failure: null } as never,
         goal,
       );
-    expect(coverage.notTested[0]).toMatch(
+    expect(coverage.notTested.join()).toMatch(
       /10[01] ms apart \(the widest gap, in the handler of in.created/,
     );
   });

@@ -156,12 +156,16 @@ export class Coverage {
     ]);
   }
 
+  /** The widest gaps come first, since the last line of a pass has room for only a few. */
   get notTested(): string[] {
     if (this.#baseline === null) return [];
     const { isCut, isOpaque, streams } = this.#baseline;
     const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
       ...(isOpaque ? [BEHIND_TLS] : []),
+      ...this.#servicesWithoutFault(),
+      ...this.#faultsLeftOut(),
+      ...this.#singleReplicas(),
       ...this.#failingHandlers(),
       ...streamedResponses(this.#baseline),
       ...repliesInParts(this.#baseline),
@@ -181,12 +185,9 @@ export class Coverage {
       ...shortRefusals(this.#plan?.trials ?? [], this.#baseline),
       ...(this.#options.faults.includes('sigterm') ? shutdownsLeftOut(this.#baseline) : []),
       ...this.#partitionsLeftOut(),
-      ...this.#servicesWithoutFault(),
       ...this.#services
         .filter(servesOnlyHttp)
         .map(({ name }) => `an outage of NATS for ${name}, which never connected to its NATS_URL`),
-      ...this.#faultsLeftOut(),
-      ...this.#singleReplicas(),
       ...this.#expiries(),
       ...givenUpDownstream(this.#baseline),
       ...shortWindows(this.#baseline),

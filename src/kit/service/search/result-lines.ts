@@ -1,6 +1,7 @@
 /** The text of a search in which the test threw no error: a pass, or why it is none. */
 import { getOrInsert, groupBy } from '../../../base/collections.js';
 import { counted, duration, printable, table } from '../../../base/text.js';
+import { untestedLines } from '../../../report/untested.js';
 import type { Coverage } from './coverage.js';
 import type { Miss } from './injection.js';
 import { labelAmong, pointKey, pointText } from './point-text.js';
@@ -34,7 +35,7 @@ export function resultLines(coverage: Coverage, server: string, elapsedMs: numbe
     ...slowRecoveryLines(passed),
     ...omissionLines(coverage.omitted),
     `on ${server}`,
-    `not tested: ${coverage.notTested.join('; ')}`,
+    ...untestedLines(coverage.notTested),
   ].map(printable);
 }
 

@@ -227,7 +227,7 @@ onServers('the search outside NATS', () => {
 
     it.each([
       ['ignores an error of its last job', /^failed at .*receive 4[^]*pin it: (?!.*recoverWithin)/],
-      ['', /^passed[^]*not tested: .*recoverWithin in \d+ trials/],
+      ['', /^passed[^]*(not tested|left out): .*recoverWithin in \d+ trials/],
     ])('recoverWithin leaves out no point, with the mistake "%s"', async (mistake, says) => {
       const { lines } = await searches.search(testOf('stream', mistake), {
         only: ['loseDependencyRequest'],

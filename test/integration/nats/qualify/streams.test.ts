@@ -8,6 +8,7 @@ import { findServer } from '../../../../src/nats/servers/binary.js';
 import type { Comparison } from '../../../../src/qualify/report/compare.js';
 import type { StreamsSweepSummary } from '../../../../src/qualify/report/sweep.js';
 import type { StreamsSummary } from '../../../../src/qualify/run.js';
+import { untestedLines } from '../../../../src/report/untested.js';
 import { MIXED_WORK } from '../../../../src/qualify/untested.js';
 import { lockstep, type Ended } from '../../../support/cli.js';
 import { blockOf, shapeOf } from '../../../support/docs/blocks.js';
@@ -277,7 +278,7 @@ onServers('streams on servers', () => {
     const faults = [{ stop: 'r1', at: '1ms' }];
     const { code, dir, json, stdout } = await run(scenarioOf({ fillBlocks: 2, faults }));
     const { blocks, notTested } = json as StreamsSummary;
-    const line = `not tested: ${notTested.join('; ')}`;
+    const line = untestedLines(notTested).at(-1)!;
     expect([blocks, stdout.trimEnd().split('\n').at(-1)]).toEqual([{ S: 2 }, line]);
     expect(readFileSync(join(dir, 'junit.xml'), 'utf8')).toContain(line);
     const page = readFileSync(join(dir, 'report.html'), 'utf8');
