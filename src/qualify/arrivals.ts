@@ -1,13 +1,12 @@
 /**
- * Waits for the newest message of each source of a stream. A further message would push on one that
- * the stream holds back, so it is published only if the awaited one can have been removed.
+ * Waits until a stream has caught up with each of its sources, which a new message of each shows. A
+ * further one is published only if the awaited one can have been removed.
  */
 import { sumOf } from '../base/collections.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
-import { SKIPPABLE } from './untested.js';
 
 /** A message that its source has held for this long was not just late. */
 const LATE_MS = 1_000;
@@ -56,14 +55,8 @@ export class Arrivals {
     this.end = last;
     this.backlog += [...arrived].filter((each) => (each?.sentMs ?? 0) < this.#beganMs).length;
     const renewals = [...this.#awaited].map(async ([origin, awaited]) => {
-      if (awaited.some((message) => arrived.has(message))) {
-        const newest = awaited.at(-1)!;
-        // A delete marker is a further message too.
-        if (!arrived.has(newest) || (origin.mayHoldMarkers && isLate(newest)))
-          this.#stream.untested.push(SKIPPABLE.newestOfSource);
-        return void this.#awaited.delete(origin);
-      }
-      if (!hasHoles && (await this.#holds(origin, awaited.at(-1)))) return;
+      if (awaited.some((message) => arrived.has(message))) return void this.#awaited.delete(origin);
+      if (!hasHoles && (await holds(origin, awaited.at(-1), this.#admin))) return;
       if (!hasHoles && isLate(awaited.at(-1))) awaited.length = 0;
       const { publisher } = origin;
       if (!(await publisher.mark())) return;
@@ -72,13 +65,18 @@ export class Arrivals {
     });
     await Promise.all(renewals);
   }
-
-  async #holds({ name }: TestedStream, message: Published | undefined): Promise<boolean> {
-    if (message === undefined) return false;
-    return (await this.#admin.messageAt(name, message.seq!).catch(() => null)) !== null;
-  }
 }
 
-function isLate(message: Published | undefined): boolean {
+/** Whether an origin still gives out a message. */
+export async function holds(
+  { name }: TestedStream,
+  message: Published | undefined,
+  admin: JetStreamAdmin,
+): Promise<boolean> {
+  if (message === undefined) return false;
+  return (await admin.messageAt(name, message.seq!).catch(() => null)) !== null;
+}
+
+export function isLate(message: Published | undefined): boolean {
   return Date.now() - (message?.sentMs ?? 0) > LATE_MS;
 }

@@ -2,6 +2,7 @@
 import { numberOf } from '../base/json.js';
 import { hasSources } from './config.js';
 import { removesMessages } from './limits.js';
+import { checkNewest } from './newest.js';
 import { Replicas } from './replicas.js';
 import type { JudgeOptions } from './stream-copies.js';
 import { SERIES_READING, StreamJudge, type Judgement } from './stream-judge.js';
@@ -74,12 +75,13 @@ export async function judgeStreams(
       judgeAggregate(each, judgements, options, await early.get(each)),
     ),
   );
-  // While one of them waits, it publishes to sources that it may share with another.
+  const all = await withNewest([...judgements, ...judged], streams, options);
+  // The waits for the newest messages publish to sources that several of them may share.
   const rested = await Promise.all(
-    aggregates.map((each, at) => atRest(each, judged[at]!, options)),
+    aggregates.map((each, at) => atRest(each, all[judgements.length + at]!, options)),
   );
   await untilAnswering();
-  const results = [...judgements, ...rested].map(
+  const results = [...all.slice(0, judgements.length), ...rested].map(
     async (each) => (goesOn(each) ? withReasons(each, await each.lastLook()) : each).result,
   );
   return await Promise.all(results);
@@ -133,6 +135,22 @@ async function judgeAggregate(
   await judge.inspect(1);
   await judge.lift();
   return await judge.judge(await judge.examine(null));
+}
+
+/** A copy that has passed so far also has to get a message that no other follows. */
+async function withNewest(
+  judgements: readonly Judgement[],
+  streams: readonly TestedStream[],
+  options: JudgeOptions,
+): Promise<Judgement[]> {
+  const streamOf = ({ result }: Judgement): TestedStream =>
+    streams.find(({ name }) => name === result.name)!;
+  const held = judgements.filter(({ result }) => result.verdict === 'held');
+  const found = await checkNewest(held.map(streamOf), options);
+  return judgements.map((each) => {
+    const obstacle = found.get(streamOf(each));
+    return withReasons(each, obstacle === undefined ? [] : [symptomOf(obstacle)]);
+  });
 }
 
 function goesOn({ works, result }: Judgement): boolean {

@@ -83,7 +83,8 @@ export class Leftovers {
     if (overdue !== null) return overdue;
     const kept = (await this.#kept()) ?? (await this.#keptByReplicas());
     // The replicas of a copy may differ in their counts.
-    return together([kept, origin === null ? this.#uneven() : null, this.#orphans()]);
+    const uneven = origin === null ? this.#uneven() : null;
+    return together([kept, uneven, this.#orphans()]) ?? this.#beyondUnspent();
   }
 
   #spentIn(held: Copy['held']): number[] {
@@ -199,10 +200,16 @@ export class Leftovers {
     return open + Math.min(unanswered, Math.max(0, unnamed));
   }
 
+  /** The messages that each replica reports. */
+  get #counts(): number[] {
+    const reports = this.#options.monitor.copiesOf(this.#stream.name);
+    return this.#options.servers.map((server) => reports.get(server)?.messages ?? 0);
+  }
+
   #uneven(): Obstacle | null {
     const { monitor, servers } = this.#options;
     const reports = monitor.copiesOf(this.#stream.name);
-    const counts = servers.map((server) => reports.get(server)?.messages ?? 0);
+    const counts = this.#counts;
     const amount = sumOf(counts, (count) => count - minOf(counts));
     if (amount === 0) return null;
     const keepsTooMany = ({ server, held }: Copy): boolean => {
@@ -221,6 +228,16 @@ export class Leftovers {
     const each = servers.map((server, at) => `${grouped(counts[at]!)} on ${server}`);
     const text = `its replicas keep different numbers of messages: ${listed(each)}`;
     return { symptom: 'lingering', amount, parts: ['replicas'], text };
+  }
+
+  /** Equal counts can all be too high, and a queue that reports messages is never checked as empty. */
+  #beyondUnspent(): Obstacle | null {
+    if (!isQueue(this.#stream.config)) return null;
+    const counts = this.#counts;
+    const extra = minOf(counts) - this.#unspent;
+    if (extra <= 0) return null;
+    const text = `it reports ${counted(extra, 'message')} beyond those that await an acknowledgement`;
+    return { symptom: 'lingering', amount: extra * counts.length, parts: ['counts'], text };
   }
 
   /** A copy outside the stream's group takes room, and may answer direct gets. */

@@ -140,7 +140,7 @@ export const SKIPPABLE = {
   afterStall: 'the checks after the stall',
   behindSymptoms: 'damage behind the symptoms',
   expiry: 'the expiry of the last messages',
-  newestOfSource: 'the newest message of a source',
+  newestOfOrigin: 'the newest message of an origin',
   emptyInfo: 'the info of an emptied stream',
   writes: 'writes during the faults',
   contentWithinLimits: 'the content within the limits',
@@ -168,7 +168,7 @@ const EXCUSED = [
   SLOW_FAULT,
   SKIPPABLE.writes,
   SKIPPABLE.expiry,
-  SKIPPABLE.newestOfSource,
+  SKIPPABLE.newestOfOrigin,
   SKIPPABLE.contentWithinLimits,
   SKIPPABLE.lastValues,
 ];

@@ -58,6 +58,19 @@ it.each([
   },
 );
 
+it.each([
+  [1, undefined],
+  [3, 6],
+])('one message of a queue is open, and all replicas report %i', async (messages, amount) => {
+  const { stream, admin, monitor } = await afterFaults({ retention: 'workqueue' });
+  Object.assign(stream, { clients: [{ isSpent: (seq: number) => seq < 5 }] });
+  for (const seq of [1, 2, 3, 4, 5]) stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), seq);
+  monitor.copiesOf = () =>
+    new Map(SERVERS.map((server) => [server, { last: 5, messages }])) as never;
+  const options = { admin, monitor, servers: SERVERS, read: vi.fn() };
+  expect((await new Leftovers(stream, NOTHING, options).find())?.amount).toBe(amount);
+});
+
 it('two replicas keep an expired marker, and the first one cannot be read', async () => {
   const { stream: origin } = await afterFaults({});
   const config = { sources: [{ name: 'S' }], subject_delete_marker_ttl: 1e9 };

@@ -174,7 +174,6 @@ it.each<[string, boolean, number, boolean]>([
     await arrivals.note(held, stored.length);
   }
   expect(arrivals.missing).toEqual(hasArrived ? [] : ['S']);
-  expect(stream.untested).toEqual(lags && hasArrived ? [SKIPPABLE.newestOfSource] : []);
 });
 
 it.each([
@@ -193,24 +192,6 @@ it.each([
   await arrivals.note(new Map(), 0);
   await arrivals.note(new Map(), 1, markers);
   expect(mark).toHaveBeenCalledTimes(marks);
-});
-
-it.each<[Json, number, boolean]>([
-  [{ max_age: 1e9, subject_delete_marker_ttl: 1e9 }, 20_000, true],
-  [{ max_age: 1e9, subject_delete_marker_ttl: 1e9 }, -60_000, false],
-  [{}, 20_000, false],
-])('the newest message of %j arrives after %i ms, which is named: %s', async (own, ms, isNamed) => {
-  const { stream: origin } = await afterFaults(own);
-  const { ledger, publisher } = origin;
-  ledger.add('S', 16, 0);
-  publisher.markers = [ledger.add('S', 16, Date.now() - ms)];
-  vi.spyOn(publisher, 'mark').mockResolvedValue(true);
-  const { stream, admin } = await afterFaults({ sources: [{ name: 'S' }] }, {}, { origin });
-  const arrivals = new Arrivals(stream, admin);
-  await arrivals.note(new Map(), 0);
-  await arrivals.note(new Map([[1, publisher.markers[0]!]]), 1);
-  expect(arrivals.missing).toEqual([]);
-  expect(stream.untested.includes(SKIPPABLE.newestOfSource)).toBe(isNamed);
 });
 
 it.each<[Json | null, boolean, string | undefined]>([
