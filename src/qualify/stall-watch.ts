@@ -44,12 +44,16 @@ export class StallWatch {
       amount: THOUSANDTHS,
     },
   ): Promise<Obstacle> {
+    return (await this.vanished()) ?? { symptom: 'unavailable', ...extent, text };
+  }
+
+  /** Null: a server may still have the stream. */
+  async vanished(): Promise<Obstacle | null> {
     const { admin, monitor } = this.#options;
     const { name } = this.#stream;
     const error = await admin.streamInfo(name).then(() => null, apiErrorOf);
     const hasNoCopy = monitor.answersEverywhere && monitor.copiesOf(name).size === 0;
-    if (error !== API_ERROR.streamNotFound && !hasNoCopy)
-      return { symptom: 'unavailable', ...extent, text };
+    if (error !== API_ERROR.streamNotFound && !hasNoCopy) return null;
     const last = grouped(monitor.furthest(name).last);
     return {
       symptom: 'vanished',

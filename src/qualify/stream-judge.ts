@@ -20,6 +20,7 @@ import { judgeRefusals, PERMANENT_ERRORS } from './refusals.js';
 import { outagesOf } from './outages.js';
 import { pausesOf } from './pauses.js';
 import { stallLimitOf } from './stall-limits.js';
+import { StallWatch } from './stall-watch.js';
 import { isExplained } from './places.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
@@ -327,6 +328,8 @@ export class StreamJudge {
   async judge(reading: Reading): Promise<Judgement> {
     const { checked, copies, flaws, failures } = reading;
     const seen = seenIn(copies, checked, this.stream);
+    if (copies.length === 0 && this.#isOpen && this.#recovery.replicas.servers !== null)
+      this.#isOpen = this.#passed(await new StallWatch(this.stream, this.#options).vanished());
     if (seen !== null) await this.#audit(seen);
     const isAsked = this.#isOpen && !this.#stalls.some(({ parts }) => parts?.includes('answers'));
     if (seen !== null && isAsked)

@@ -307,6 +307,29 @@ onServers('the readings of a stream', () => {
     },
   );
 
+  it('call a stream vanished that is deleted between its catch-up and its reading', async () => {
+    const done = { isDue: false, isDeleted: false };
+    const read: StreamCopies['read'] = Reflect.get(StreamCopies.prototype, 'read');
+    vi.spyOn(StreamCopies.prototype, 'read').mockImplementation(async function (
+      this: StreamCopies,
+      ...given
+    ) {
+      done.isDue = true;
+      await vi.waitUntil(() => done.isDeleted, { timeout: 120_000 });
+      return await read.apply(this, given);
+    });
+    const observe = vi.spyOn(TestedStream.prototype, 'observe');
+    const streams = [{ config: { name: 'S' } }];
+    const { summary } = await runHarmed({ servers: 1, streams }, async (admin) => {
+      await vi.waitUntil(() => done.isDue, { timeout: 120_000 });
+      await admin.deleteStream('S');
+      const { length } = observe.mock.calls;
+      await vi.waitUntil(() => observe.mock.calls.length > length + 2, { timeout: 120_000 });
+      done.isDeleted = true;
+    });
+    expect(summary.streams[0]).toMatchObject({ verdict: 'violated', symptom: 'vanished' });
+  });
+
   it.each([-7, 7])(
     "compare the last sequence of a stream's info, if it is off by %i",
     async (offset) => {
