@@ -5,12 +5,13 @@
 import type { ExchangePart } from '../outside/exchanges.js';
 import { withinPaths } from './between-messages.js';
 import { alsoDueAtStart, alsoDueInHandlers } from './due-points.js';
+import { hungUntilTheKill } from './effects/after-hang.js';
 import * as connection from './effects/connection.js';
 import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
 import { killUntilDue, whileDue } from './effects/due-at-start.js';
+import { killUnderWay } from './effects/hang.js';
 import { cutOff, outlasted } from './effects/partition.js';
-import { hungUntilTheKill, killUnderWay } from './effects/hang.js';
 import * as ending from './effects/process.js';
 import { killWhileRefused, refusedUntilTheKill } from './effects/refused-kill.js';
 import { askedAgain, loseReply } from './effects/reply.js';
@@ -278,14 +279,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: killUnderWay,
     proof: hungUntilTheKill,
     happens:
-      'A request to a dependency hangs, and is lost when the service is killed 100 ms later. In a second trial (`hanging for 5500ms`) the kill comes at the next ack, term or reply for its message, or else after 5.5 s. HTTP 429 and 5xx do not count. ' +
-      'If an answer ended the hang, three more trials go `past the answer`: by 100 ms, for the whole time, and for that time `with all later requests` hanging too. That last one also follows a nak, an error, or the end of another message. ' +
-      'The two long ones hold no message back. If the service confirms further messages during a hang, trials end at the first (`until confirmation 1`), and at the first of the same kind. ' +
-      'If the first answer, nak or error took more than 100 ms, another ends after half that time, or 100 ms at least. ' +
-      'If no such answer is known to follow the exchange, as outside handlers, one more takes 1 s. A hang may last twice as long as the slowest handler, if that is longer. ' +
-      'At up to four exchanges of each kind of message, also of its last, and at four others, one trial (`after a reset`) resets the connection instead. Later requests then hang until the answer, or for 5.5 s, or for 1 s where no answer follows. ' +
-      'If a request of the test gets a reply or none, one more lets the test repeat it to that process, and ends when a repeat is confirmed. ' +
-      'If a later request hangs in either, two more trials let them pass (`later requests pass`), and reset them too.',
+      'A request to a dependency hangs, and is lost when the service is killed 100 ms later. [Further trials](#kills-during-a-hang) let it hang for longer, or reset its connection first.',
     shows:
       'The request was withheld, and the connections of the service closed. A pass says how long it hung.',
     finds:

@@ -85,8 +85,8 @@ export const SEARCH_OPTIONS = [
 ];
 
 const CONCURRENCY_MAX = 16;
-/** A further trial can call for more, but those cannot. */
-const FURTHER_LEVELS = 2;
+/** A further trial can call for more. The longest such chain is that of the repeats after a reset. */
+const FURTHER_LEVELS = 4;
 const REPEATS_WITHIN_MS = 20_000;
 const REPEATED_TRIAL_MAX_MS = 60_000;
 

@@ -154,6 +154,12 @@ onServers('the search outside NATS', () => {
         'confirms a repeat from memory, after a silence',
         REPEAT,
       ],
+      [
+        'killBeforeDependencyRequest',
+        'request',
+        'opens its breaker after three errors',
+        "laterRequests: 'reset'",
+      ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
       ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['loseDependencyRequest', 'stream', 'takes a close for a success', 'orderly: true'],
@@ -277,6 +283,15 @@ onServers('the search outside NATS', () => {
           expect(context.nats.armed!.proof.miss).toBeNull();
         }, searches.onOneServer()),
     );
+
+    it('the first reply of a silent service confirms the repeat', () =>
+      withNats(async (context) => {
+        const point = { fault: 'killBeforeDependencyRequest', nth: 2, hangsFor: '2m' } as const;
+        const repeat = { pastAnswer: true, confirmations: 1, hold: 0 };
+        context.nats.arm({ ...point, ...repeat, resetFirst: true, laterRequests: 'pass' });
+        await testOf('request', 'keeps a silence')(context);
+        expect(context.nats.armed!.proof.text).toMatch(/the process ended, after [^a-z]+ m?s$/);
+      }, searches.onOneServer()));
 
     it("a goodbye in the test's own stop gets no fault, and hides no last message", async () => {
       const test: SearchedTest = async ({ nats }) => {

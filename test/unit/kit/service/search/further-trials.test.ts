@@ -1,36 +1,88 @@
 /** The trials that a kill after an error or a hang calls for. */
 import { expect, it } from 'vitest';
-import { hungUntilTheKill } from '../../../../../src/kit/service/search/effects/hang.js';
+import { hungUntilTheKill } from '../../../../../src/kit/service/search/effects/after-hang.js';
 import { refusedUntilTheKill } from '../../../../../src/kit/service/search/effects/refused-kill.js';
 
-const REPEAT = { pastAnswer: true, confirmations: 1, hold: 0 };
-const LATER = [{ laterRequests: 'pass' }, { laterRequests: 'reset' }];
+const WHOLE = { pastAnswer: true, hold: 0 };
+const REPEAT = { ...WHOLE, confirmations: 1 };
+const [PASS, RESET] = [{ laterRequests: 'pass' }, { laterRequests: 'reset', hold: 0 }];
+const ERRORS = { ...WHOLE, ...RESET };
+const ALL_HANG = { ...WHOLE, allHang: true };
 const REPLIED = { wasCutShort: true, endedAfterMs: 5 };
 const SILENT = { wasCutShort: false, endedAfterMs: null };
+const CONFIRMED = { confirmed: [{ afterMs: 10, subject: 'in' }] };
+
+/** @param later  the kinds of step that its message has after the kill */
+function furtherAt(kind: string, fields: object, seen: object, later: string[] = []): unknown {
+  const step = { kind, subject: 'in', label: 'a' };
+  const on = {
+    point: { fault: 'killBeforeDependencyRequest', hangsFor: '5500ms', ...fields },
+    options: {},
+    step,
+    exchange: { dependency: 'db', lost: 'request', bytes: 1 },
+    parts: { traffic: { steps: [step, ...later.map((each) => ({ ...step, kind: each }))] } },
+  };
+  const hang = { hungMs: 5_600, confirmed: [], heldLater: false, endedAtStep: 1, ...seen };
+  return hungUntilTheKill(hang as never, on as never).further;
+}
 
 it.each<[string, string, object, object, object[]]>([
-  ['a reply', 'request', {}, REPLIED, [REPEAT]],
+  ['a reply', 'request', {}, REPLIED, [REPEAT, ERRORS]],
   ['a silence', 'request', {}, SILENT, [REPEAT]],
-  ['a retry that hangs', 'request', {}, { ...SILENT, heldLater: true }, LATER],
-  ['a reply at a deadline', 'request', {}, { ...REPLIED, heldLater: true }, [...LATER, REPEAT]],
-  ['a reply after retries', 'request', LATER[1]!, { ...REPLIED, heldLater: true }, [REPEAT]],
-  ['a repeat that hangs', 'request', REPEAT, { ...REPLIED, heldLater: true }, LATER],
+  ['a retry that hangs', 'request', {}, { ...SILENT, heldLater: true }, [PASS, RESET]],
   [
-    'a repeat that fails',
+    'a reply at a deadline',
     'request',
-    { ...REPEAT, ...LATER[1] },
-    { ...SILENT, heldLater: true },
+    {},
+    { ...REPLIED, heldLater: true },
+    [PASS, RESET, REPEAT, ERRORS],
+  ],
+  ['a reply after retries', 'request', RESET, { ...REPLIED, heldLater: true }, [REPEAT, ERRORS]],
+  ['a reply after a good retry', 'request', PASS, REPLIED, [REPEAT]],
+  ['a repeat that hangs', 'request', REPEAT, { ...REPLIED, heldLater: true }, [PASS, RESET]],
+  ['a repeat that fails', 'request', { ...REPEAT, ...RESET }, { ...SILENT, heldLater: true }, []],
+  ['an ack', 'delivery', {}, REPLIED, [ERRORS]],
+  ['naks', 'delivery', RESET, { endedAfterMs: 5, heldLater: true }, []],
+  [
+    'acks of later messages',
+    'delivery',
+    ERRORS,
+    { endedAfterMs: 5, ...CONFIRMED },
+    [{ confirmations: 1, pastAnswer: true }],
+  ],
+])('after a reset: %s', (_, kind, fields, seen, further) => {
+  expect(furtherAt(kind, { resetFirst: true, ...fields }, seen)).toEqual(further);
+});
+
+it.each<[number, string[], object[]]>([
+  [1, [], []],
+  [1, ['reply'], []],
+  [1, ['request', 'reply'], [{ confirmations: 2 }]],
+  [2, ['request', 'reply'], [{ confirmations: 3 }]],
+  [3, ['request', 'reply'], []],
+])('the reply to repeat %i is followed by %j', (confirmations, later, further) => {
+  const point = { ...REPEAT, ...PASS, resetFirst: true, confirmations };
+  const confirmed = Array.from({ length: confirmations }, () => CONFIRMED.confirmed[0]);
+  expect(furtherAt('request', point, { ...REPLIED, confirmed }, later)).toEqual(further);
+});
+
+const LATE = { isAnswered: true, heldLater: true, endedAfterMs: 4_000 };
+
+it.each<[string, object, object, object[]]>([
+  ['it waits', {}, SILENT, []],
+  ['a relay asks again', {}, { ...SILENT, askedAgain: true }, [ALL_HANG]],
+  ['it does so in the short one', { hangsFor: '1s' }, { ...SILENT, askedAgain: true }, []],
+  ['it answers after its retries', ALL_HANG, LATE, [{ pastAnswer: false }]],
+  ['it answers at once', ALL_HANG, { ...LATE, endedAfterMs: 5 }, []],
+  ['it naks', ALL_HANG, { ...LATE, isAnswered: false }, []],
+  [
+    'the kill meets that answer',
+    { ...ALL_HANG, pastAnswer: false },
+    { ...LATE, wasCutShort: true },
     [],
   ],
-  ['an ack', 'delivery', {}, REPLIED, []],
-])('after a reset: %s', (_, kind, fields, seen, further) => {
-  const on = {
-    point: { fault: 'killBeforeDependencyRequest', hangsFor: '1s', resetFirst: true, ...fields },
-    step: { kind },
-    exchange: { dependency: 'db', lost: 'request', bytes: 1 },
-  };
-  const hang = { hungMs: 1_000, confirmed: [], heldLater: false, ...seen };
-  expect(hungUntilTheKill(hang as never, on as never).further).toEqual(further);
+])('after a hang: %s', (_, fields, seen, further) => {
+  expect(furtherAt('delivery', fields, seen)).toEqual(further);
 });
 
 it.each<[number, boolean, object, object[] | undefined]>([
