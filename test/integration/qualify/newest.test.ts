@@ -29,12 +29,12 @@ async function resultsOf(configs: readonly Json[], setting: Setting = {}): Promi
   const { holdsBack, ofOrigin, removes, ageMs = 2_000 } = setting;
   const { stream: origin, monitor } = await afterFaults({ subjects: SUBJECTS, ...ofOrigin });
   const { ledger, publisher } = origin;
-  const add = (subject: string): Published => {
-    const message = ledger.add(subject, 16, Date.now() - ageMs);
+  const add = (subject: string, sentMs = Date.now() - ageMs): Published => {
+    const message = ledger.add(subject, 16, sentMs);
     ledger.acknowledge(message, ledger.messages.length);
     return message;
   };
-  for (const subject of SUBJECTS) add(subject).sentMs = 0;
+  for (const subject of SUBJECTS) add(subject, 0);
   vi.spyOn(publisher, 'publish').mockImplementation((subject) => Promise.resolve(add(subject)));
   const copies: TestedStream[] = [];
   for (const [at, config] of configs.entries())
