@@ -3,6 +3,7 @@ import { numberOf } from '../base/json.js';
 import { hasSources } from './config.js';
 import { removesMessages } from './limits.js';
 import { checkNewest } from './newest.js';
+import { readCopy } from './reading.js';
 import { Replicas } from './replicas.js';
 import type { JudgeOptions } from './stream-copies.js';
 import { SERIES_READING, StreamJudge, type Judgement } from './stream-judge.js';
@@ -146,7 +147,10 @@ async function withNewest(
   const streamOf = ({ result }: Judgement): TestedStream =>
     streams.find(({ name }) => name === result.name)!;
   const held = judgements.filter(({ result }) => result.verdict === 'held');
-  const found = await checkNewest(held.map(streamOf), options);
+  const found = await checkNewest(held.map(streamOf), {
+    ...options,
+    read: (copy, server, range) => readCopy(options.access, copy, server, range),
+  });
   return judgements.map((each) => {
     const obstacle = found.get(streamOf(each));
     return withReasons(each, obstacle === undefined ? [] : [symptomOf(obstacle)]);

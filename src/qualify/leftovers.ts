@@ -5,7 +5,7 @@ import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
 import { discardsOld } from '../verify/retention.js';
-import { factsOfConfig, isQueue, limitOf } from './config.js';
+import { factsOfConfig, firstSeqOf, isQueue, limitOf } from './config.js';
 import { heldSince } from './excess.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
@@ -183,9 +183,13 @@ export class Leftovers {
     );
   }
 
-  /** The most that a replica may keep, also one that cannot be read. */
-  get #unspent(): number {
-    const { name, ledger, clients, origin, mayHoldMarkers } = this.#stream;
+  /**
+   * The most that a replica may keep, also one that cannot be read.
+   *
+   * @param isGone  whether the replica is known to have removed a sequence
+   */
+  #unspent(isGone: (seq: number) => boolean = () => false): number {
+    const { name, config, ledger, clients, origin, mayHoldMarkers } = this.#stream;
     if (origin !== null || mayHoldMarkers) return Infinity;
     const named = new Set<number>();
     let [open, unanswered] = [0, 0];
@@ -193,10 +197,12 @@ export class Leftovers {
       const seq = this.#seen.seqOf(message);
       if (seq !== null) named.add(seq);
       if (seq === null) unanswered += Number(message.isRejected !== true);
-      else open += Number(!clients.some((client) => client.isSpent?.(seq, message)));
+      else
+        open += Number(!isGone(seq) && !clients.some((client) => client.isSpent?.(seq, message)));
     }
     // One that was stored has a sequence which nothing names.
-    const unnamed = this.#options.monitor.furthest(name).last - named.size;
+    const used = this.#options.monitor.furthest(name).last + 1 - firstSeqOf(config);
+    const unnamed = used - named.size;
     return open + Math.min(unanswered, Math.max(0, unnamed));
   }
 
@@ -223,7 +229,7 @@ export class Leftovers {
       (seq) => !spent.has(seq) && removedMs(seq) === Infinity,
     ).length;
     const isExplained =
-      !copies.some(keepsTooMany) && minOf(counts) >= required && maxOf(counts) <= this.#unspent;
+      !copies.some(keepsTooMany) && minOf(counts) >= required && maxOf(counts) <= this.#unspent();
     if (this.#mayDiffer && isExplained) return null;
     const each = servers.map((server, at) => `${grouped(counts[at]!)} on ${server}`);
     const text = `its replicas keep different numbers of messages: ${listed(each)}`;
@@ -234,7 +240,10 @@ export class Leftovers {
   #beyondUnspent(): Obstacle | null {
     if (!isQueue(this.#stream.config)) return null;
     const counts = this.#counts;
-    const extra = minOf(counts) - this.#unspent;
+    const { held, copies } = this.#seen;
+    const end = maxOf([0, ...copies.map(({ readTo = 0 }) => readTo)]);
+    // A limit also removes messages that nobody has acknowledged.
+    const extra = minOf(counts) - this.#unspent((seq) => seq <= end && !held.has(seq));
     if (extra <= 0) return null;
     const text = `it reports ${counted(extra, 'message')} beyond those that await an acknowledgement`;
     return { symptom: 'lingering', amount: extra * counts.length, parts: ['counts'], text };

@@ -17,6 +17,8 @@ export interface Copy {
   readonly held: ReadonlyMap<number, Published | null>;
   /** Messages are required up to this sequence. It is finite for a replica that fell behind. */
   readonly upTo: number;
+  /** The last sequence that was asked for. Default: not known. */
+  readonly readTo?: number;
 }
 
 export interface Placed extends Entry {

@@ -1,14 +1,16 @@
 /**
- * Checks that each copy gets the newest message of its origins. Any further message would push on one
+ * Checks that each replica of a copy gets the newest message of its origins. Any further message would push on one
  * that a copy holds back, so all copies wait together, and those with other filters take turns.
  */
 import { listed } from '../base/text.js';
-import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import type { SeqRange } from '../core/stream/types.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import { holds, isLate } from './arrivals.js';
-import { hasSources } from './config.js';
+import { hasSources, limitOf } from './config.js';
 import { SIZE_MIN, type Published } from './ledger.js';
+import { CLOCK_SLACK_MS } from './limits.js';
+import type { Copy } from './losses.js';
 import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
@@ -24,29 +26,36 @@ interface Feed {
 /** By origin. */
 type Newest = Map<TestedStream, Published>;
 
+export interface NewestOptions extends RecoveryOptions {
+  /** Returns what a server holds of these sequences. Errors: timeout, originRefused. */
+  readonly read: (copy: TestedStream, server: string, range: SeqRange) => Promise<Copy['held']>;
+}
+
+const PART = 'newest message';
+
 /** Returns what stood in the way of each copy. Errors: interrupted. */
 export async function checkNewest(
   copies: readonly TestedStream[],
-  options: RecoveryOptions,
+  options: NewestOptions,
 ): Promise<Map<TestedStream, Obstacle>> {
   const found = new Map<TestedStream, Obstacle>();
   let open = copies.flatMap(feedsOf);
   // Each further turn could take as long as a stall.
   while (open.length > 0 && found.size === 0) {
-    const ends = new Map<TestedStream, number | null>();
-    for (const copy of new Set(open.map((feed) => feed.copy)))
-      ends.set(copy, await withRetries(() => lastOf(copy, options.admin)).catch(() => null));
+    const waits = new Map(open.map(({ copy }) => [copy, new Wait(copy, options)]));
+    await Promise.all(Array.from(waits.values(), (wait) => wait.begin()));
     const sent: Newest = new Map();
     for (const { origin, subject } of open)
       if (!sent.has(origin)) sent.set(origin, await origin.publisher.publish(subject, SIZE_MIN));
     const due = open.filter(({ copy, origin }) => copy.subjectOf(sent.get(origin)!) !== null);
-    const waits = Array.from(ends, async ([copy, end]) => {
+    const waiting = Array.from(waits, async ([copy, wait]) => {
       const origins = due.flatMap((feed) => (feed.copy === copy ? [feed.origin] : []));
-      const awaited: Newest = new Map([...sent].filter(([origin]) => origins.includes(origin)));
-      const obstacle = awaited.size === 0 ? null : await untilArrived(copy, end, awaited, options);
+      const obstacle = await wait.until(
+        new Map([...sent].filter(([each]) => origins.includes(each))),
+      );
       if (obstacle !== null) found.set(copy, obstacle);
     });
-    await Promise.all(waits);
+    await Promise.all(waiting);
     open = open.filter((feed) => !due.includes(feed));
   }
   for (const { copy } of open) copy.untested.push(SKIPPABLE.newestOfOrigin);
@@ -63,59 +72,119 @@ function feedsOf(copy: TestedStream): Feed[] {
   });
 }
 
-/** @param end  its last sequence before these messages were sent; null: it gave none */
-async function untilArrived(
-  copy: TestedStream,
-  end: number | null,
-  awaited: Newest,
-  options: RecoveryOptions,
-): Promise<Obstacle | null> {
-  const { admin } = options;
-  const leaveOut = (origin: TestedStream): void => {
-    copy.untested.push(SKIPPABLE.newestOfOrigin);
-    awaited.delete(origin);
-  };
-  for (const [origin, { seq }] of awaited) if (seq === null || end === null) leaveOut(origin);
-  if (awaited.size === 0) return null;
-  const attempt = async (): Promise<Obstacle | null> => {
-    const { has, hasHoles } = await storedAfter(copy, end!, admin);
+/** The wait of one copy for the messages of one turn. */
+class Wait {
+  readonly #copy: TestedStream;
+  readonly #options: NewestOptions;
+  /** Those that its leader lacks. */
+  readonly #awaited: Newest = new Map();
+  /** Those that its leader has come to, each with its sequence there, until all replicas have them. */
+  readonly #arrived = new Map<TestedStream, { message: Published; seq: number }>();
+  /** Its last sequence before they were sent; null: it gave none. */
+  #end: number | null = null;
+
+  constructor(copy: TestedStream, options: NewestOptions) {
+    this.#copy = copy;
+    this.#options = options;
+  }
+
+  async begin(): Promise<void> {
+    this.#end = await withRetries(() => this.#last()).catch(() => null);
+  }
+
+  async until(newest: Newest): Promise<Obstacle | null> {
+    for (const [origin, message] of newest) {
+      if (message.seq === null || this.#end === null) this.#leaveOut(origin);
+      else this.#awaited.set(origin, message);
+    }
+    const watch = new StallWatch(this.#copy, this.#options);
+    const attempt = async (): Promise<Obstacle | null> =>
+      (await this.#onLeader()) ?? (await this.#onReplicas());
+    return await watch.until(
+      () => watch.orUnavailable(attempt()),
+      () => -2 * this.#awaited.size - this.#arrived.size,
+    );
+  }
+
+  /** Errors: timeout, originRefused. */
+  async #onLeader(): Promise<Obstacle | null> {
+    const awaited = this.#awaited;
+    if (awaited.size === 0) return null;
+    const { seqOf, hasHoles } = await this.#stored();
     for (const [origin, message] of awaited) {
-      const hasArrived = has(origin, message);
+      const seq = seqOf(origin, message);
       // A delete marker can have pushed it on, or a limit can have removed it.
-      const mayHide = hasArrived ? origin.mayHoldMarkers : hasHoles;
-      if (isLate(message) && (mayHide || !(await holds(origin, message, admin)))) leaveOut(origin);
-      else if (hasArrived) awaited.delete(origin);
+      const mayHide = seq === null ? hasHoles : origin.mayHoldMarkers;
+      if (isLate(message) && (mayHide || !(await holds(origin, message, this.#options.admin))))
+        this.#leaveOut(origin);
+      else if (seq !== null && awaited.delete(origin)) this.#arrived.set(origin, { message, seq });
     }
     if (awaited.size === 0) return null;
-    const text = `it does not get the newest message of ${listed([...awaited.keys()].map(({ name }) => name))}`;
-    return { symptom: 'stuck', amount: awaited.size, parts: ['newest message'], text };
-  };
-  const watch = new StallWatch(copy, options);
-  return await watch.until(
-    () => watch.orUnavailable(attempt()),
-    () => -awaited.size,
-  );
-}
-
-/** Errors: timeout, originRefused. */
-async function storedAfter(
-  copy: TestedStream,
-  end: number,
-  admin: JetStreamAdmin,
-): Promise<{ has: (origin: TestedStream, message: Published) => boolean; hasHoles: boolean }> {
-  const last = await lastOf(copy, admin);
-  if (!hasSources(copy.config)) return { has: (_, { seq }) => seq! <= last, hasHoles: false };
-  const payloads: Uint8Array[] = [];
-  for (let seq = end + 1; seq <= last; seq++) {
-    const stored = await admin.messageAt(copy.name, seq);
-    if (stored !== null) payloads.push(stored.payload);
+    const text = `it does not get the newest message of ${listed(Array.from(awaited.keys(), ({ name }) => name))}`;
+    return { symptom: 'stuck', amount: awaited.size, parts: [PART], text };
   }
-  return {
-    has: ({ ledger }, message) => payloads.some((each) => ledger.identify(each) === message),
-    hasHoles: payloads.length < last - end,
-  };
-}
 
-async function lastOf({ name }: TestedStream, admin: JetStreamAdmin): Promise<number> {
-  return streamFacts(await admin.streamInfo(name)).state.last_seq;
+  /** A skip raises the last sequence too, so each replica is read. Errors: timeout, originRefused. */
+  async #onReplicas(): Promise<Obstacle | null> {
+    const { admin, monitor, read } = this.#options;
+    for (const [origin, { message, seq }] of this.#arrived) {
+      const reports = [...monitor.copiesOf(this.#copy.name)];
+      const behind = reports.flatMap(([server, { last }]) => (last < seq ? server : []));
+      const lacking: string[] = [];
+      for (const [server] of behind.length === 0 ? reports : []) {
+        const held = await read(this.#copy, server, { first: seq, last: seq });
+        if (held.get(seq) !== message) lacking.push(server);
+      }
+      const servers = [...behind, ...lacking];
+      const mayBeGone = lacking.length > 0 && this.#mayHaveRemoved(message);
+      const extent = { amount: servers.length, parts: [PART] };
+      const text = `the newest message of ${origin.name} is not on ${listed(servers)}`;
+      if (servers.length === 0) this.#arrived.delete(origin);
+      else if (behind.length > 0 && !isLate(message)) return { symptom: 'behind', ...extent, text };
+      else if (mayBeGone || !(await holds(origin, message, admin))) this.#leaveOut(origin);
+      else if (behind.length > 0) return { symptom: 'behind', ...extent, text };
+      else return { symptom: 'lost', ...extent, isFinal: true, text };
+    }
+    return null;
+  }
+
+  /** Only time, a marker or the message of another source can remove the newest one. */
+  #mayHaveRemoved({ sentMs }: Published): boolean {
+    const { config, mayHoldMarkers, mayHaveReachedLimits, origins } = this.#copy;
+    const expiresMs = sentMs + limitOf(config, 'max_age') / 1e6 - CLOCK_SLACK_MS;
+    return (
+      expiresMs <= Date.now() || mayHoldMarkers || (origins.length > 1 && mayHaveReachedLimits)
+    );
+  }
+
+  /** What its leader has after `#end`. Errors: timeout, originRefused. */
+  async #stored(): Promise<{
+    seqOf: (origin: TestedStream, message: Published) => number | null;
+    hasHoles: boolean;
+  }> {
+    const { name, config } = this.#copy;
+    const [end, last] = [this.#end!, await this.#last()];
+    if (!hasSources(config))
+      return { seqOf: (_, { seq }) => (seq! <= last ? seq : null), hasHoles: false };
+    const found: { seq: number; payload: Uint8Array }[] = [];
+    for (let seq = end + 1; seq <= last; seq++) {
+      const stored = await this.#options.admin.messageAt(name, seq);
+      if (stored !== null) found.push({ seq, payload: stored.payload });
+    }
+    return {
+      seqOf: ({ ledger }, message) =>
+        found.find(({ payload }) => ledger.identify(payload) === message)?.seq ?? null,
+      hasHoles: found.length < last - end,
+    };
+  }
+
+  async #last(): Promise<number> {
+    return streamFacts(await this.#options.admin.streamInfo(this.#copy.name)).state.last_seq;
+  }
+
+  #leaveOut(origin: TestedStream): void {
+    this.#copy.untested.push(SKIPPABLE.newestOfOrigin);
+    this.#awaited.delete(origin);
+    this.#arrived.delete(origin);
+  }
 }

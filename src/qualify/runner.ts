@@ -11,7 +11,7 @@ import { complaintOf } from '../nats/servers/monitor.js';
 import type { Reason } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
 import { Testbed, type ServerSetup } from '../testbed/testbed.js';
-import { isQueue, originsOf, refusingLimits } from './config.js';
+import { firstSeqOf, isQueue, originsOf, refusingLimits } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
 import { Backlog, keepsBacklog } from './backlog.js';
 import { Blocks } from './blocks.js';
@@ -276,8 +276,8 @@ export class Runner {
   /** Faults must meet streams that work, so each one first has to store a message. */
   async #untilStarted(streams: readonly TestedStream[], monitor: ClusterMonitor): Promise<void> {
     const deadlineMs = performance.now() + FIRST_MESSAGE_WITHIN_MS;
-    const waits = streams.map(async ({ name, origin, publisher }) => {
-      while (monitor.furthest(name).last === 0) {
+    const waits = streams.map(async ({ name, config, origin, publisher }) => {
+      while (monitor.furthest(name).last < firstSeqOf(config)) {
         if (origin === null && (await publisher.mark())) return;
         if (performance.now() > deadlineMs) {
           const seen = origin === null ? `: ${publisher.lastError}` : '';

@@ -261,7 +261,8 @@ export class StreamCopies {
     const held = await readCopy(this.#options.access, this.#stream, server, range, markers);
     if (before.messages > held.size || (told?.last ?? 0) > before.last) await monitor.refresh();
     const upTo = mayLag ? before.last : this.#requiredUpTo(before.last);
-    const copy = { server, held, before, after: report(), upTo, bytes: before.bytes, markers };
+    const { last: readTo, bytes } = before;
+    const copy = { server, held, before, after: report(), upTo, readTo, bytes, markers };
     // It may have stored further messages since its report, but none that no server has.
     if (told !== null && (told.last < before.last || told.last > monitor.furthest(name).last))
       return { ...copy, wrongLast: told.last };

@@ -153,6 +153,7 @@ export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   [OLD_CONNECTIONS, 'a connection broke while its server was running'],
   [PERMANENT_ERRORS, 'a publish got a permanent error that no limit explains'],
   [IDS_AT_ONCE, 'the second of two publishes of an id at once failed'],
+  [SKIPPABLE.emptyInfo, 'an emptied stream gave no info'],
   [RETURNS, 'messages came back that every replica had dropped'],
   [UNCONFIRMED, 'one reading showed a difference'],
   [MIXED_WORK, 'work failed, fell behind or was not tried between two upgrades'],

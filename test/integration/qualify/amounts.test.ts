@@ -71,6 +71,27 @@ it.each([
   expect((await new Leftovers(stream, NOTHING, options).find())?.amount).toBe(amount);
 });
 
+it.each([
+  ['an unanswered publish, with first_seq', 1_000, null],
+  ['a message that a limit has removed', 1, 2],
+])('%s excuses no message of an empty queue', async (_, first, open) => {
+  const { stream, admin, monitor } = await afterFaults({
+    retention: 'workqueue',
+    first_seq: first,
+  });
+  Object.assign(stream, { clients: [{ isSpent: (seq: number) => seq === first }] });
+  const { ledger } = stream;
+  ledger.acknowledge(ledger.add('S', 16, 0), first);
+  const message = ledger.add('S', 16, 0);
+  if (open !== null) ledger.acknowledge(message, open);
+  const last = open ?? first;
+  monitor.furthest = () => ({ last }) as never;
+  monitor.copiesOf = () => new Map([['n1', { last, messages: 1 }]]) as never;
+  const copies = [{ server: 'n1', held: new Map(), upTo: last, readTo: last }];
+  const options = { admin, monitor, servers: ['n1'], read: vi.fn() };
+  expect((await new Leftovers(stream, { ...NOTHING, copies }, options).find())?.amount).toBe(1);
+});
+
 it('two replicas keep an expired marker, and the first one cannot be read', async () => {
   const { stream: origin } = await afterFaults({});
   const config = { sources: [{ name: 'S' }], subject_delete_marker_ttl: 1e9 };
