@@ -6,7 +6,7 @@ import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { betweenMessages } from './between-messages.js';
-import { outageMsOf } from './effects/dependency.js';
+import { longHangMs } from './effects/hang.js';
 import { bySizeAlone, fits, shapesOf, type Shape } from './exchange-shapes.js';
 import {
   absent,
@@ -48,8 +48,6 @@ const EXCHANGES_MAX = 16;
 const OUTAGES_MAX = 4;
 /** For work that no answer ends, and for a timer that sends the acks. */
 const HANG_MS_MIN = 1_000;
-/** So that a time-out as long as an outage fires. */
-const TIMES_OUT_WITHIN_MS = 500;
 
 /** What a service asks of one dependency. */
 interface Use {
@@ -112,7 +110,7 @@ export function atResetsAndCloses(part: ExchangePart): PointFinder {
  */
 export const atDependencyRequests = alsoAtLast(({ baseline, options }) => {
   const shortMs = Math.max(HANG_MS_MIN, Math.ceil(2 * baseline.slowestHandlerMs));
-  const longMs = Math.max(shortMs, outageMsOf(options) + TIMES_OUT_WITHIN_MS);
+  const longMs = Math.max(shortMs, longHangMs(options));
   return unlessUnused(baseline, (use) => {
     const inHandlers = [...use.handlers, ...use.edges].flat();
     const reset = [

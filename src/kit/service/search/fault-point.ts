@@ -137,7 +137,7 @@ export interface FaultPoint {
   readonly hangsFor?: string;
   /** With `hangsFor`: no answer brings the kill forward. Default false. */
   readonly pastAnswer?: boolean;
-  /** With `hangsFor` or `refusedFirst`: the kill comes as soon as the service has confirmed this many further messages. With `resetFirst`, the test's requests keep their usual time-out, and if the point is in the handler of one, only its repeats count. Default: they do not count. */
+  /** With `hangsFor` or `refusedFirst`: the kill comes as soon as the service has confirmed this many further messages. With `resetFirst`, the test's requests keep their usual time-out, and if the point is in the handler of one, only its repeats count, unless later requests are reset. Default: they do not count. */
   readonly confirmations?: number;
   /** With `hangsFor`: the later requests of that instance to that dependency hang too. Default false. */
   readonly allHang?: boolean;

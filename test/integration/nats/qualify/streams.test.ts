@@ -162,6 +162,15 @@ onServers('streams on servers', () => {
     },
   );
 
+  it.concurrent('an empty origin with first_seq gets a message before its copy needs one', async () => {
+    const streams = [
+      { config: { name: 'S', first_seq: 1_000 } },
+      { config: { name: 'ALL', sources: [{ name: 'S' }] } },
+    ];
+    const { code, stdout } = await run(scenarioOf({ streams }));
+    expect([code, stdout]).toEqual([0, expect.stringContaining('2 of 2 passed')]);
+  });
+
   it.concurrent('a stream in memory promises nothing beyond its only server', async () => {
     const streams = [...ONE, { config: { name: 'M', storage: 'memory' } }];
     const faults = [{ stop: 'r1', at: '500ms' }];

@@ -3,16 +3,19 @@ import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes, poll } from '../../../../io/waits.js';
 import { timestamp } from '../../clock.js';
 import { attemptKey, messageKey } from '../../proxy/in-hand.js';
-import type { Step, TimedStep } from '../../proxy/traffic.js';
-import type { FaultPoint } from '../fault-point.js';
+import { INPUTS, type Step, type TimedStep } from '../../proxy/traffic.js';
+import type { ArmOptions, FaultPoint } from '../fault-point.js';
 import { isConfirmation, isFinalAnswer } from '../frame-points.js';
 import type { Injection } from '../injection.js';
-import { breakExchange } from './dependency.js';
+import { withoutIds } from '../sites.js';
+import { breakExchange, outageMsOf } from './dependency.js';
 import { endProcess, type Ending } from './process.js';
 
 /** By then a quick handler that does not await its request has confirmed its message, and that has reached the server. */
 export const UNDER_WAY_MS = 100;
 const LOOK_EVERY_MS = 10;
+/** So that a time-out as long as an outage fires. */
+const TIMES_OUT_WITHIN_MS = 500;
 
 export interface Hang extends Ending {
   readonly hungMs: number;
@@ -22,6 +25,8 @@ export interface Hang extends Ending {
   readonly wasCutShort: boolean;
   /** Whether it has finished any message meanwhile. It may have left that one to its ack wait. */
   readonly wentOn: boolean;
+  /** Whether the test's next message was held back, and no other of this kind has met the hang. */
+  readonly wasShielded: boolean;
   /** Whether its message has got a final answer. */
   readonly isAnswered: boolean;
   /** Whether it has sent that dependency a later request. */
@@ -36,6 +41,11 @@ export interface Hang extends Ending {
 
 export function hangMsOf({ hangsFor }: FaultPoint): number {
   return hangsFor === undefined ? 0 : parsePositiveDuration('hangsFor', hangsFor);
+}
+
+/** The least that a long hang takes. */
+export function longHangMs(options: ArmOptions): number {
+  return outageMsOf(options) + TIMES_OUT_WITHIN_MS;
 }
 
 /** Whether the process that has met the error is to get its request again. */
@@ -79,9 +89,9 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
     steps
       .slice(from)
       .filter((each) => each.service === step?.service && each.handling !== undefined);
-  // The test may ask something else before it repeats its request.
+  // The test may ask something else before it repeats its request. While all fail, any confirmation is suspect.
   const counts = (each: TimedStep): boolean =>
-    !awaitsRepeat(point) || step?.kind !== 'request' || isEnd(each);
+    !awaitsRepeat(point) || later === 'reset' || step?.kind !== 'request' || isEnd(each);
   const confirmations = (): TimedStep[] =>
     step === null ? [] : confirmationsIn(ownEnds().filter(counts), step);
   const pace = { withinMs: hangMsOf(point), everyMs: LOOK_EVERY_MS };
@@ -103,6 +113,7 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
     hungMs: timestamp() - beganMs,
     wasCutShort,
     wentOn: ownEnds().length > 0,
+    wasShielded: on.gate.waiting > 0 && !metAlike(on, steps.slice(from)),
     isAnswered: isAnswered(),
     askedAgain: others.some(
       (each) => each.service === exchange!.service && each.dependency === exchange!.dependency,
@@ -118,6 +129,15 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
     })),
   };
   return { ...(await endProcess('SIGKILL', on)), ...seen, ...times };
+}
+
+/** Whether the process has had another message of the kind that the fault has met. */
+function metAlike({ service, step }: Injection, since: readonly Step[]): boolean {
+  if (step === null) return false;
+  const own = since.filter((each) => each.service === step.service && INPUTS.includes(each.kind));
+  return [...own, ...service.proxies.observer.process.inHand.steps].some(
+    (each) => each.label !== step.label && withoutIds(each.subject) === withoutIds(step.subject),
+  );
 }
 
 /** The first answer to the message itself does not count: it may have its error in the body, where lockstep cannot see it. */

@@ -76,7 +76,7 @@ export function refusedUntilTheKill(
 }
 
 /** The first ones may be errors in the body of a reply, so a late one follows. The very last may not recur. */
-function placesAmong(confirmed: number): number[] {
+export function placesAmong(confirmed: number): number[] {
   const late = Math.max(FIRST_CONFIRMATIONS.length + 1, confirmed - 1);
   return [...FIRST_CONFIRMATIONS, late].filter((place) => place <= confirmed);
 }

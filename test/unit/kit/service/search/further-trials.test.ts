@@ -5,8 +5,8 @@ import { refusedUntilTheKill } from '../../../../../src/kit/service/search/effec
 
 const WHOLE = { pastAnswer: true, hold: 0 };
 const REPEAT = { ...WHOLE, confirmations: 1 };
-const [PASS, RESET] = [{ laterRequests: 'pass' }, { laterRequests: 'reset', hold: 0 }];
-const ERRORS = { ...WHOLE, ...RESET };
+const [PASS, RESET] = [{ laterRequests: 'pass' }, { laterRequests: 'reset' }];
+const ERRORS = { ...WHOLE, ...RESET, hangsFor: '5500ms' };
 const ALL_HANG = { ...WHOLE, allHang: true };
 const REPLIED = { wasCutShort: true, endedAfterMs: 5 };
 const SILENT = { wasCutShort: false, endedAfterMs: null };
@@ -26,30 +26,32 @@ function furtherAt(kind: string, fields: object, seen: object, later: string[] =
   return hungUntilTheKill(hang as never, on as never).further;
 }
 
+const confirmedAt = (...places: number[]): object[] =>
+  places.map((confirmations) => ({ confirmations, pastAnswer: true }));
+const NINE = { confirmed: Array.from({ length: 9 }, () => CONFIRMED.confirmed[0]) };
+
 it.each<[string, string, object, object, object[]]>([
   ['a reply', 'request', {}, REPLIED, [REPEAT, ERRORS]],
-  ['a silence', 'request', {}, SILENT, [REPEAT]],
-  ['a retry that hangs', 'request', {}, { ...SILENT, heldLater: true }, [PASS, RESET]],
-  [
-    'a reply at a deadline',
-    'request',
-    {},
-    { ...REPLIED, heldLater: true },
-    [PASS, RESET, REPEAT, ERRORS],
-  ],
-  ['a reply after retries', 'request', RESET, { ...REPLIED, heldLater: true }, [REPEAT, ERRORS]],
+  ['a silence', 'request', {}, SILENT, [REPEAT, ERRORS]],
+  ['a retry that hangs', 'request', {}, { ...SILENT, heldLater: true }, [PASS, ERRORS]],
+  ['a reply at a deadline', 'request', {}, { ...REPLIED, heldLater: true }, [PASS, REPEAT, ERRORS]],
   ['a reply after a good retry', 'request', PASS, REPLIED, [REPEAT]],
   ['a repeat that hangs', 'request', REPEAT, { ...REPLIED, heldLater: true }, [PASS, RESET]],
   ['a repeat that fails', 'request', { ...REPEAT, ...RESET }, { ...SILENT, heldLater: true }, []],
   ['an ack', 'delivery', {}, REPLIED, [ERRORS]],
-  ['naks', 'delivery', RESET, { endedAfterMs: 5, heldLater: true }, []],
+  ['a nak, and nothing else', 'delivery', {}, { endedAfterMs: 5 }, [ERRORS]],
+  ['a relay', 'delivery', { hangsFor: '1s' }, SILENT, [ERRORS]],
+  ['naks', 'delivery', ERRORS, { endedAfterMs: 5, heldLater: true }, []],
   [
-    'acks of later messages',
+    'an ack after retries',
     'delivery',
     ERRORS,
-    { endedAfterMs: 5, ...CONFIRMED },
-    [{ confirmations: 1, pastAnswer: true }],
+    { isAnswered: true, heldLater: true },
+    [{ pastAnswer: false }],
   ],
+  ['the kill at such a reply', 'request', { ...ERRORS, pastAnswer: false }, REPLIED, [REPEAT]],
+  ['an ack of a later message', 'delivery', ERRORS, CONFIRMED, confirmedAt(1)],
+  ['replies to later requests', 'request', ERRORS, NINE, confirmedAt(1, 2, 3, 8)],
 ])('after a reset: %s', (_, kind, fields, seen, further) => {
   expect(furtherAt(kind, { resetFirst: true, ...fields }, seen)).toEqual(further);
 });
@@ -70,6 +72,7 @@ const LATE = { isAnswered: true, heldLater: true, endedAfterMs: 4_000 };
 
 it.each<[string, object, object, object[]]>([
   ['it waits', {}, SILENT, []],
+  ['its next message is held back', {}, { ...SILENT, wasShielded: true }, [ALL_HANG]],
   ['a relay asks again', {}, { ...SILENT, askedAgain: true }, [ALL_HANG]],
   ['it does so in the short one', { hangsFor: '1s' }, { ...SILENT, askedAgain: true }, []],
   ['it answers after its retries', ALL_HANG, LATE, [{ pastAnswer: false }]],
@@ -105,6 +108,7 @@ it.each<[number, boolean, object, object[] | undefined]>([
 it('a confirmation on a subject with another id is of the same kind', () => {
   const on = {
     point: { fault: 'killBeforeDependencyRequest', hangsFor: '5s', pastAnswer: true },
+    options: {},
     step: { subject: 'in.order.1' },
     exchange: { dependency: 'db', lost: 'request', bytes: 1 },
   };
