@@ -66,7 +66,9 @@ onServers('drawn services with a dependency', () => {
       'seed $seed: $entry, pool $pool, poll $pollMs, bug $bug',
       async (writer) => {
         const only = writer.bug === null ? Object.values(FINDERS) : [FINDERS[writer.bug]];
-        const { verdict, failure, lines } = await searches.search(testOf(writer), { only });
+        // A correct service meets every point, and waits through each outage.
+        const options = { only, concurrency: writer.bug === null ? 4 : 1 };
+        const { verdict, failure, lines } = await searches.search(testOf(writer), options);
         const expected = writer.bug === null ? ['ok', undefined] : ['violated', only[0]];
         expect([verdict, failure?.point?.fault], lines.join('\n')).toEqual(expected);
       },

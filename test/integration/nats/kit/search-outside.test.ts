@@ -260,6 +260,7 @@ onServers('the search outside NATS', () => {
       const { verdict, trials } = await searches.search(testOf('stream'), {
         only: ['killBeforeDependencyRequest'],
         outageFor: '1s',
+        concurrency: 3,
       });
       expect(verdict).toBe('ok');
       const last = trials.filter(({ point }) => point?.nth === IDS.length);
