@@ -157,7 +157,7 @@ class Wait {
     );
   }
 
-  /** What its leader has after `#end`. Errors: timeout, originRefused. */
+  /** Finds the messages that its leader has stored in this turn. Errors: timeout, originRefused. */
   async #stored(): Promise<{
     seqOf: (origin: TestedStream, message: Published) => number | null;
     hasHoles: boolean;

@@ -1,4 +1,4 @@
-/** What a kill during a hang has proved, and which moments it has left to further trials. */
+/** Checks the proof of a kill during a hang, and chooses the trials that follow it. */
 import { duration } from '../../../../base/text.js';
 import { messageKey } from '../../proxy/in-hand.js';
 import type { FaultPoint } from '../fault-point.js';
