@@ -76,13 +76,13 @@ export async function judgeStreams(
       judgeAggregate(each, judgements, options, await early.get(each)),
     ),
   );
-  const all = await withNewest([...judgements, ...judged], streams, options);
+  const withNewest = await judgeNewest([...judgements, ...judged], streams, options);
   // The waits for the newest messages publish to sources that several of them may share.
   const rested = await Promise.all(
-    aggregates.map((each, at) => atRest(each, all[judgements.length + at]!, options)),
+    aggregates.map((each, at) => atRest(each, withNewest(judged[at]!), options)),
   );
   await untilAnswering();
-  const results = [...all.slice(0, judgements.length), ...rested].map(
+  const results = [...judgements.map(withNewest), ...rested].map(
     async (each) => (goesOn(each) ? withReasons(each, await each.lastLook()) : each).result,
   );
   return await Promise.all(results);
@@ -138,12 +138,15 @@ async function judgeAggregate(
   return await judge.judge(await judge.examine(null));
 }
 
-/** A copy that has passed so far also has to get a message that no other follows. */
-async function withNewest(
+/**
+ * A copy that has passed so far also has to get a message that no other follows. Returns a function that adds
+ * the outcome to a judgement.
+ */
+async function judgeNewest(
   judgements: readonly Judgement[],
   streams: readonly TestedStream[],
   options: JudgeOptions,
-): Promise<Judgement[]> {
+): Promise<(judgement: Judgement) => Judgement> {
   const streamOf = ({ result }: Judgement): TestedStream =>
     streams.find(({ name }) => name === result.name)!;
   const held = judgements.filter(({ result }) => result.verdict === 'held');
@@ -151,10 +154,10 @@ async function withNewest(
     ...options,
     read: (copy, server, range) => readCopy(options.access, copy, server, range),
   });
-  return judgements.map((each) => {
-    const obstacle = found.get(streamOf(each));
-    return withReasons(each, obstacle === undefined ? [] : [symptomOf(obstacle)]);
-  });
+  return (judgement) => {
+    const obstacle = found.get(streamOf(judgement));
+    return withReasons(judgement, obstacle === undefined ? [] : [symptomOf(obstacle)]);
+  };
 }
 
 function goesOn({ works, result }: Judgement): boolean {
