@@ -30,11 +30,14 @@ const OPTIONAL = [
   'sample_freq',
 ];
 
+/** These decide which messages a consumer owes, and no limit of a server, an account or a stream changes them. */
+const FIXED_DEFAULTS: Json = { deliver_policy: 'all', max_deliver: -1 };
+
 /** Every version knows these, and keeps -1 as "no limit". */
 const LIMITS = ['max_ack_pending', 'max_deliver'];
 
 /**
- * The settings that a consumer has to have. The servers' answer adds only their defaults.
+ * The settings that a consumer has to have. The servers' answer adds only the defaults that they may choose.
  * Upstream: consumer.go, setConsumerConfigDefaults.
  */
 export function wantedSettings(sent: Json, answer: Json): Json {
@@ -43,7 +46,9 @@ export function wantedSettings(sent: Json, answer: Json): Json {
     !differs(key, value, undefined) ||
     numberOf(value) < (LIMITS.includes(key) ? -1 : 0) ||
     (key === 'ack_wait' && isSet(sent['backoff']));
-  return { ...withoutKeys(answer, (key) => !isDefault(key)), ...withoutKeys(sent, isReplaced) };
+  const defaults = withoutKeys(answer, (key) => !isDefault(key));
+  const fixed = withoutKeys(FIXED_DEFAULTS, (key) => !(key in answer));
+  return { ...defaults, ...fixed, ...withoutKeys(sent, isReplaced) };
 }
 
 /** The keys in which a replica differs. One that only one version reports counts if it was sent. */

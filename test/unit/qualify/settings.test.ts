@@ -90,6 +90,9 @@ it('an update may fill in the empty destination of republish', () => {
 
 it.each<[Json, Json, Json, string[]]>([
   [{ max_deliver: -1 }, { max_deliver: 20 }, { max_deliver: 20 }, ['max_deliver']],
+  [{}, { max_deliver: 10 }, { max_deliver: 10 }, ['max_deliver']],
+  [{ max_deliver: 10 }, { max_deliver: 10 }, { max_deliver: 10 }, []],
+  [{}, { deliver_policy: 'new' }, { deliver_policy: 'new' }, ['deliver_policy']],
   [{ max_deliver: -5 }, { max_deliver: -1 }, { max_deliver: -1 }, []],
   [{}, { max_ack_pending: 50 }, {}, ['max_ack_pending']],
   [{}, { ack_wait: 30e9 }, {}, ['ack_wait']],
