@@ -7,13 +7,13 @@ import { groupBy } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
-import { changedKeys, limitOf } from '../config.js';
+import { changedKeys, limitOf, type StreamConfig } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
 import type { Copy } from '../losses.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { Deck } from './deck.js';
-import { asQueue, hasLimits, revivedIn } from './rules.js';
+import { asQueue, hasLimits, ownSubject, revivedIn, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 /** Most deletes aim at the latest messages, which consumers and mirrors may not have got yet. */
@@ -28,6 +28,9 @@ const OLD_MS = 5_000;
 /** How often each comes in twelve steps. */
 const KINDS = { delete: 6, erase: 3, 'purge a subject': 2, purge: 1 };
 type Kind = keyof typeof KINDS;
+
+/** What a pass names, unless one after the faults had a message to remove, and one to keep at its bound. */
+const PURGES = { all: 'purges of all subjects', subject: 'purges of one subject' } as const;
 
 /** The failure of a step that has asked no server. */
 export const NOTHING_TO_REMOVE = 'it has no message to remove';
@@ -81,6 +84,7 @@ class Deletes implements Client {
   #oldestPurged = Infinity;
   /** A purge of this subject would hide how that of all went. */
   #spared: string | null = null;
+  readonly #untestedPurges = new Set<string>(Object.values(PURGES));
 
   constructor(context: Context) {
     this.#context = context;
@@ -91,7 +95,10 @@ class Deletes implements Client {
   }
 
   get untested(): string[] {
-    return this.#allows('deny_delete') && !this.#hasDeletedOld ? ['deletes of old messages'] : [];
+    return [
+      ...(this.#allows('deny_delete') && !this.#hasDeletedOld ? ['deletes of old messages'] : []),
+      ...(this.#allows('deny_purge') ? this.#untestedPurges : []),
+    ];
   }
 
   releasedMs(seq: number, message: Published | null): number {
@@ -228,7 +235,7 @@ class Deletes implements Client {
   async #purgeEach(known: readonly Published[], kept: () => Published[]): Promise<void> {
     const { subjectOf } = this.#context;
     const upTo = (last: number): Published[] =>
-      this.#read === null ? [] : kept().filter(({ seq }) => seq! <= last);
+      kept().filter(({ seq }) => seq! <= last && this.#read?.has(seq!));
     const oldest = upTo(Math.min(this.#oldestDeleted, this.#oldestPurged));
     if (oldest.length > PURGED_AT_END) this.#spared ??= subjectOf(oldest[0]!);
     await this.#purgeFirst(oldest, known[0]!, null);
@@ -240,6 +247,24 @@ class Deletes implements Client {
     this.#oldestPurged = Math.min(this.#oldestPurged, own[0]?.seq ?? Infinity);
     const subject = subjectOf(own[0] ?? known[this.#rounds % known.length]!);
     await this.#purgeFirst(own, known[0]!, subject);
+    if (this.#read !== null && this.#untestedPurges.has(PURGES.subject)) await this.#purgeNew();
+  }
+
+  /** The older messages are gone or are evidence, so it purges new ones, on a subject of their own. */
+  async #purgeNew(): Promise<void> {
+    const { publisher, configs } = this.#context;
+    const fits = (config: StreamConfig): boolean =>
+      withoutOwnSubjects(config) === null &&
+      limitOf(config, 'max_msgs_per_subject') > PURGED_AT_END;
+    if (!configs().every(fits)) return;
+    const subject = ownSubject(configs()[0]!, `purge-${this.#removals.length}`)!;
+    const sent: Published[] = [];
+    while (sent.length <= PURGED_AT_END) {
+      sent.push(await publisher.publish(subject, SIZE_MIN));
+      if (sent.at(-1)!.seq === null) return;
+    }
+    await this.#untilAnswered(() => this.#purge(sent.at(-1)!.seq!, subject));
+    this.#untestedPurges.delete(PURGES.subject);
   }
 
   /**
@@ -258,7 +283,10 @@ class Deletes implements Client {
     const seq =
       next === undefined ? oldest.seq! : this.#rounds % 2 === 0 ? next.seq! : last!.seq! + 1;
     const wasHeld = (await admin.messageAt(stream, seq)) !== null;
+    const isTelling =
+      wasHeld && seq === next?.seq && (await admin.messageAt(stream, last!.seq!)) !== null;
     await this.#untilAnswered(() => this.#purge(seq, subject));
+    if (isTelling) this.#untestedPurges.delete(subject === null ? PURGES.all : PURGES.subject);
     if (wasHeld && (await admin.messageAt(stream, seq)) === null)
       this.#oldestDeleted = Math.min(this.#oldestDeleted, seq);
     for (const purged of candidates.slice(0, PURGED_AT_END).map((each) => each.seq!))

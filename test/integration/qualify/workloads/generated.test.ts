@@ -164,6 +164,8 @@ async function symptomsOf(
 }
 
 const LATE_PURGES: Clients = { workloads: ['deletes'], perRound: 8, pauseMs: 1_000, series: 20 };
+/** Its limit leaves no older message to purge. */
+const NEW_PURGES: Clients = { ...LATE_PURGES, config: { max_msgs: 8 }, series: 1 };
 const BUGS: [bug: string, symptom: string, Clients][] = [
   ['skips a message', 'undelivered', { consumers: [PUSH] }],
   ['skips a message', 'skipped', { config: { max_msgs: 16 }, consumers: [PUSH], pauseMs: 1_000 }],
@@ -218,6 +220,9 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['ends late purges of all subjects one too soon', 'revived', LATE_PURGES],
   ['once purges one more of all subjects', 'lost', LATE_PURGES],
   ['once purges one more of one subject', 'lost', LATE_PURGES],
+  ['ignores late purges of one subject', 'revived', NEW_PURGES],
+  ['ends late purges of one subject one too soon', 'revived', NEW_PURGES],
+  ['once purges one more of one subject', 'lost', NEW_PURGES],
   ['finds an old message only at the second attempt', 'misreported', LATE_PURGES],
   ['erases the message before an old one too', 'lost', LATE_PURGES],
   ['expires early', 'lost', { workloads: ['timeToLive'] }],
@@ -379,7 +384,12 @@ it.each<[Json, 'deletes' | 'rollups', string[]]>([
   [{}, 'deletes', []],
   [{}, 'rollups', []],
   [{ deny_delete: true }, 'deletes', []],
-  [{ max_msgs: 5 }, 'deletes', ['deletes of old messages']],
+  [{ max_msgs: 5 }, 'deletes', ['deletes of old messages', 'purges of all subjects']],
+  [
+    { max_msgs_per_subject: 2, deny_delete: true },
+    'deletes',
+    ['purges of all subjects', 'purges of one subject'],
+  ],
   [{ max_msgs: 5 }, 'rollups', ['rollups of old messages']],
 ])('with %j, %s does not test %j', async (config, name, topics) => {
   expect.assertions(1);
