@@ -12,9 +12,11 @@ import { duration } from '../../base/text.js';
 import { matches } from '../../verify/selection.js';
 import { INPUTS, type TimedStep, type Traffic } from './proxy/traffic.js';
 
-/** A word for a sign of life, or a key, whose old value each write replaces. */
+/** A key, whose old value each write replaces. */
+const KEY_PREFIX = '$KV.';
+/** A word for a sign of life. */
 const STATUS_SUBJECT =
-  /^\$KV\.|heart.?beat|keep.?alive|(^|[^a-z])(status|health|alive|ping|hb|lease|presence|metrics|stats)/i;
+  /heart.?beat|keep.?alive|(^|[^a-z])(status|health|alive|ping|hb|lease|presence|metrics|stats)/i;
 /** How long a series must go on alone. One whose body changes may report the progress of work. */
 const ALONE_MS = { sameBody: 5_000, changingBody: 10_000 };
 /** The pace is judged by this many gaps between publishes. */
@@ -137,12 +139,27 @@ export class Heartbeats {
     // A fault may hold up a few beats.
     if (state === 'heartbeat') return state;
     const isSame = repeats > GAPS.min;
-    const signs = [isSame, STATUS_SUBJECT.test(subject), this.#inputs > 0 && count > this.#inputs];
+    const isStatus = subject.startsWith(KEY_PREFIX) || STATUS_SUBJECT.test(subject);
+    const signs = [isSame, isStatus, this.#inputs > 0 && count > this.#inputs];
     if (signs.filter(Boolean).length < 2 || paceOf(times) === null) return 'work';
     const isUnprompted = beforeInput > 1 && this.#inputs > 0;
     const aloneMs = isSame ? ALONE_MS.sameBody : ALONE_MS.changingBody;
     return isUnprompted || nowMs - this.#workMs >= aloneMs ? 'heartbeat' : 'suspect';
   }
+}
+
+/**
+ * Whether the test or a word in the subject says so. That is enough to doubt a sign of work, but not to end a wait.
+ *
+ * @param isStored  a stream has confirmed it. Outside a bucket, `orders.status` is then likely to be work.
+ */
+export function isNamedHeartbeat(
+  subject: string,
+  named: Iterable<string>,
+  isStored: boolean,
+): boolean {
+  if ([...named].some((pattern) => matches(pattern, subject))) return true;
+  return STATUS_SUBJECT.test(subject) && (!isStored || subject.startsWith(KEY_PREFIX));
 }
 
 /** The usual gap, if at least half of the gaps are near it; null: the times have no steady pace. */

@@ -67,7 +67,7 @@ export class Passage {
   }
 
   #leaveDependency(): void {
-    if (!this.#isAnswered) this.#caller?.process.onDependencyFailure();
+    if (!this.#isAnswered) this.#caller?.process.onDependencyFailure(this.#last!.bytes);
     const last = this.#last;
     const restMs = last?.lost?.part === 'response' ? this.#caller!.exchanges.restMsOf(last) : 0;
     if (restMs === 0) return abort(this.#far);
@@ -126,7 +126,7 @@ export class Passage {
     this.#isAnswered = true;
     this.#answeredMs = timestamp();
     this.#caller!.process.asking.delete(this);
-    this.#caller!.process.onDependencyResponse();
+    this.#caller!.process.onDependencyResponse(this.#last!.bytes);
     return true;
   }
 

@@ -5,6 +5,7 @@ import { objectOf, type Json } from '../../../base/json.js';
 import { isSeq } from '../../../base/seq.js';
 import { headerPairs } from '../../../nats/jetstream/batches.js';
 import { timestamp } from '../clock.js';
+import { isNamedHeartbeat } from '../heartbeats.js';
 import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
 import { digestOf, fingerprintOf } from './digest.js';
@@ -33,6 +34,7 @@ const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
 export const SERVICE_ERROR = /^Nats-Service-Error(-Code)?:/im;
 const ERROR_CODE = /^Nats-Service-Error-Code: *(\S.{0,119})/im;
 const ID = /^Nats-Msg-Id:.*/im;
+const KEY_REMOVAL = /^KV-Operation: *(DEL|PURGE)/im;
 export const INBOX = '_INBOX.';
 
 type Feed = Pick<Delivery, 'stream' | 'consumer'>;
@@ -270,7 +272,7 @@ export class ClientObserver implements ConnectionObserver {
     if (storedSubject(subject) === null) return connection.isOpen;
     const kind = reply === null ? 'message' : 'request';
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
-    if (reply === null) return this.#pass(step, connection.isOpen);
+    if (reply === null) return this.#receiveUnseen(step, connection.isOpen);
     const requestId = this.#nextRequestId(`${subscription} ${reply}`);
     const asked = { ...step, headersDigest: digestOf(headers), requestId };
     for (const each of [this.#received, this.#traffic.received]) setBounded(each, reply, asked);
@@ -360,8 +362,9 @@ export class ClientObserver implements ConnectionObserver {
       this.#refusal.fits({ subject, label, identity: identityOf(frame, label) }) &&
       connection.isOpen;
     // The refusal may begin with this very frame.
-    if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))
-      return true;
+    const step = { kind: 'publish', subject, label } as const;
+    const removal = KEY_REMOVAL.test(headers) && { removesKey: true };
+    if (this.#pass({ ...step, ...removal }, connection.isOpen && !isRefused())) return true;
     if (!isRefused()) return false;
     const { body = null, isOutage = false, unanswered = 0 } = this.#refusal;
     const isAnswered = reply !== null && this.#refused >= unanswered;
@@ -403,7 +406,7 @@ export class ClientObserver implements ConnectionObserver {
     const isOpen = connection.isOpen && !this.#process.isEnded;
     const passes =
       own.config['ack_policy'] === 'none'
-        ? this.#pass(step, isOpen)
+        ? this.#receiveUnseen(step, isOpen)
         : this.receive(step, { isOpen });
     if (passes)
       own.addDelivery(delivery, { connection, process: this.#process, sinceMs: Date.now() });
@@ -467,10 +470,18 @@ export class ClientObserver implements ConnectionObserver {
     if (this.#service !== null) setBounded(this.#consumers, `${stream}.${name}`, true);
   }
 
+  /** A message whose end no ack or reply shows. */
+  #receiveUnseen(step: OwnStep, isOpen: boolean): boolean {
+    this.#process.hasUnseenHandlers = true;
+    return this.#pass(step, isOpen);
+  }
+
   #pass(step: OwnStep, isOpen: boolean): boolean {
-    // A timer may renew a lease in a bucket, while the work still waits for a time-out.
-    const isOutput =
-      step.kind === 'ack' || (step.kind === 'publish' && !step.subject.startsWith('$KV.'));
+    // A timer may send a heartbeat or renew a lease in a bucket, while the work still waits for a time-out.
+    const { kind, subject } = step;
+    const mayBeTimer = (): boolean =>
+      subject.startsWith('$KV.') || isNamedHeartbeat(subject, this.#traffic.heartbeats, false);
+    const isOutput = kind === 'ack' || (kind === 'publish' && !mayBeTimer());
     if (isOpen && isOutput) this.#process.onOutput();
     return this.#service === null ? isOpen : this.#traffic.pass(this.#named(step), isOpen);
   }

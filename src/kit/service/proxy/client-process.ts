@@ -1,6 +1,7 @@
 /** What one process of a client still owes: the messages in its hand, and retries of its own. */
 import { setBounded } from '../../../base/collections.js';
 import { timestamp } from '../clock.js';
+import { isNear } from '../outside/exchanges.js';
 import { InHand, type Unfinished } from './in-hand.js';
 import type { OpenRequest, Step } from './traffic.js';
 
@@ -28,6 +29,8 @@ export class ClientProcess {
   isEnded = false;
   /** An armed fault has sent it SIGKILL, so what still comes from it is lost. */
   isKilled = false;
+  /** It has got a message whose end no ack or reply shows. */
+  hasUnseenHandlers = false;
   /** How many pull requests it has sent. */
   pulls = 0;
   /** The messages that have no response yet, and until when it may retry them. */
@@ -44,6 +47,8 @@ export class ClientProcess {
   #lostDependencyMs = -Infinity;
   /** When a dependency failed it outside a handler, unless one has responded there since. */
   #failedIdleMs = -Infinity;
+  /** The size of the request that failed then; null: none was seen. */
+  #failedBytes: number | null = null;
   #exchanges: { message: Unfinished | null; count: number } = { message: null, count: 0 };
 
   constructor(onWork: (step: Step) => void) {
@@ -125,15 +130,22 @@ export class ClientProcess {
     return { label: message?.step.label ?? null, nth: ++this.#exchanges.count };
   }
 
-  onDependencyResponse(): void {
-    if (!this.inHand.isBusy) this.#failedIdleMs = -Infinity;
+  /** The response may be that of a health check, while a handler that lockstep cannot see still pauses. */
+  onDependencyResponse(requestBytes: number): void {
+    const isRetry = this.#failedBytes !== null && isNear(requestBytes, this.#failedBytes);
+    if (!this.inHand.isBusy && (isRetry || !this.hasUnseenHandlers)) this.#failedIdleMs = -Infinity;
   }
 
-  /** @param isOutsideHandlers  whether work outside its handlers may have failed */
-  onDependencyFailure(isOutsideHandlers = !this.inHand.isBusy): void {
+  /**
+   * @param requestBytes  null: no request was seen
+   * @param isOutsideHandlers  whether work outside its handlers may have failed
+   */
+  onDependencyFailure(requestBytes: number | null, isOutsideHandlers = !this.inHand.isBusy): void {
     this.#lostDependencyMs = Date.now();
     this.#signOfWorkMs = Date.now() + BACK_OFF_MS;
-    if (isOutsideHandlers) this.#failedIdleMs = Date.now();
+    if (!isOutsideHandlers) return;
+    this.#failedIdleMs = Date.now();
+    this.#failedBytes = requestBytes;
   }
 
   onOutput(): void {

@@ -145,7 +145,7 @@ function askingIn({ services }: Injection): number {
 /** No error of a client can be seen, so each service may have met one at the last moment. */
 function expectRetries({ services, parts }: Injection, fromMs: number): void {
   for (const { name, proxies } of services)
-    proxies.observer.process.onDependencyFailure(mayOweWork(name, parts.traffic, fromMs));
+    proxies.observer.process.onDependencyFailure(null, mayOweWork(name, parts.traffic, fromMs));
 }
 
 /**

@@ -35,3 +35,47 @@ it.each(['409', 'payment:declined', 'errors/sold out'])(
     expect(traffic.steps.at(-1)).toMatchObject({ kind: 'reply', status });
   },
 );
+
+it.each([
+  ['orders.paid', false],
+  ['status.shop', true],
+  ['tick', true],
+  ['$KV.leases.shop', true],
+])('after a reconnect and a publish on %s, it may still retry: %s', (subject, mayRetry) => {
+  const traffic = new Traffic();
+  traffic.heartbeats.add('tick');
+  const observer = new ClientObserver(traffic, 'shop');
+  observer.process.onConnected(false);
+  observer.process.onConnected(false);
+  new Connection(observer, null, () => 0).there.write(`PUB ${subject} 0\r\n\r\n`);
+  expect(observer.process.mayRetryUnseen).toBe(mayRetry);
+});
+
+it.each([
+  ['', 100, 6, false],
+  ['MSG events 1 0\r\n\r\n', 100, 100, false],
+  ['MSG events 1 0\r\n\r\n', 100, 6, true],
+  ['MSG events 1 0\r\n\r\n', null, 6, true],
+])(
+  'after %j, a failure of %s bytes and a success of %s, it may retry: %s',
+  (frames, failed, answered, mayRetry) => {
+    const observer = new ClientObserver(new Traffic(), 'shop');
+    new Connection(observer, null, () => 0).back.write(frames);
+    observer.process.onDependencyFailure(failed);
+    observer.process.onDependencyResponse(answered);
+    expect(observer.process.mayRetryDependency).toBe(mayRetry);
+  },
+);
+
+it.each([
+  ['KV-Operation: DEL', true],
+  ['KV-Operation: PURGE', true],
+  ['Other: DEL', undefined],
+])('a publish with %s removes a key: %s', (header, removesKey) => {
+  const traffic = new Traffic();
+  const headers = `NATS/1.0\r\n${header}\r\n\r\n`;
+  connect(traffic, 'shop').there.write(
+    `HPUB $KV.S.k ${headers.length} ${headers.length}\r\n${headers}\r\n`,
+  );
+  expect(traffic.steps[0]!.removesKey).toBe(removesKey);
+});
