@@ -32,6 +32,7 @@ import { missedConsumers } from '../../../src/kit/service/search/missed-consumer
 import { goalsWith } from '../../../src/kit/service/search/goal.js';
 import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js';
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
+import { sideRelaysMet } from '../../../src/kit/service/search/side-relays.js';
 import { withRareStatuses } from '../../../src/kit/service/search/statuses.js';
 import { tellingMet } from '../../../src/kit/service/search/telling-messages.js';
 import { undividedPaths } from '../../../src/kit/service/search/between-messages.js';
@@ -646,6 +647,82 @@ it('kills also meet the first and the last ack, unless a recovery has to follow'
   expect(places('killBeforeAck', { recoverWithin: '5s' })).not.toContain(10);
   expect(places('killAfterAck')).toEqual([3, 4, 5, 10]);
   expect(places('killAfterAck', { recoverWithin: '5s' })).toEqual([3, 4, 5]);
+});
+
+it('a kill after the ack of the last message is not timed, though it is the only one of its kind', () => {
+  const baseline = baselineOf(work([20, 20], 'serial', (at) => Number(at === 9)));
+  const options = { ...optionsOf('killAfterAck'), arm: { recoverWithin: '5s' } };
+  const last = planSearch(baseline, options).trials.filter(
+    ({ point }) => point.subject === 'in.paid',
+  );
+  expect(last.map(({ isUntimed }) => isUntimed)).toEqual([true]);
+});
+
+describe('with publishes', () => {
+  const publish = (subject: string, atMs: number, fields: Partial<TimedStep> = {}): TimedStep => {
+    const label = `${subject} ${atMs}`;
+    return { service: 'shop', kind: 'publish', subject, label, atMs, isLost: false, ...fields };
+  };
+  const messages = Array.from({ length: 8 }, (_, at) => {
+    return { subject: 'in.a', receivedMs: 100 * (at + 1), ackedMs: 100 * (at + 1) + 20 };
+  });
+  const publishing = (publishes: TimedStep[], others = stepsOf(messages)): Baseline => {
+    const steps = [...others, ...publishes].sort((one, other) => one.atMs - other.atMs);
+    return baselineOf(messages, { steps });
+  };
+  const inHandlers = (fieldsOf: (at: number) => Partial<TimedStep>): TimedStep[] =>
+    messages.map(({ receivedMs }, at) => publish('in.out', receivedMs + 10, fieldsOf(at)));
+
+  it('the removal of a key gets points of its own', () => {
+    const placesWith = (removesKey: boolean): unknown[] =>
+      pointsOf(
+        publishing(inHandlers((at) => (at === 5 && removesKey ? { removesKey } : {}))),
+        'losePublish',
+      ).map(({ nth }) => nth);
+    expect(placesWith(false)).not.toContain(6);
+    expect(placesWith(true)).toContain(6);
+  });
+
+  it('a point at which requests wait longer is timed without that, and also tried with it', () => {
+    const request = publish('ask', 950, { kind: 'request', subscription: 'ask' });
+    const baseline = publishing([...inHandlers(() => ({})), request]);
+    const { trials } = planSearch(baseline, {
+      ...optionsOf('losePublish'),
+      arm: { recoverWithin: '5s' },
+    });
+    const own = trials.filter(({ point }) => point.nth === trials[0]!.point.nth);
+    expect(own.map(({ isUntimed = false }) => isUntimed)).toEqual([false, true]);
+  });
+
+  it.each<[string, number[], number]>([
+    ['out', [10, 20], 1],
+    ['out', [10], 0],
+    ['out', [10, 850], 0],
+    ['status', [10, 20], 0],
+  ])(
+    'a relay on %s at %j beside handlers gets %s outages before any work',
+    (subject, times, count) => {
+      const baseline = publishing(times.map((atMs) => publish(subject, atMs)));
+      for (const fault of ['partition', 'serverRestart', 'rollingRestart'] as const) {
+        const early = pointsOf(baseline, fault).filter(
+          ({ at, hold }) => at === 'ready' && hold === undefined,
+        );
+        expect(early, fault).toHaveLength(count);
+      }
+    },
+  );
+
+  it('a pass names such a relay, unless it has published after the outage', () => {
+    const baseline = publishing([publish('out', 10), publish('out', 20)]);
+    const text = 'work of a relay or a timer of shop after a partition';
+    const met = (later: TimedStep[]): unknown =>
+      sideRelaysMet({ fault: 'partition' }, baseline, later);
+    expect(met(publishing(inHandlers(() => ({}))).services[0]!.steps.slice())).toEqual({
+      tested: [],
+      notTested: [text],
+    });
+    expect(met([publish('out', 30)])).toEqual({ tested: [text], notTested: [] });
+  });
 });
 
 it.each([false, true])('recoverWithin takes no point away, with siblings: %s', (hasSiblings) => {

@@ -19,6 +19,7 @@ import { haveComeAgain, withReceiver } from './effects/hand-over.js';
 import type { Shape } from './exchange-shapes.js';
 import { isAtRest, type ArmOptions, type FaultPoint } from './fault-point.js';
 import {
+  delaysRepeats,
   FAULTS,
   isOutsideHandlers,
   isSlowToHeal,
@@ -211,6 +212,8 @@ export class ArmedFault {
   /** How long the test's requests must wait, because a retry would repair the damage; null: as usual. */
   get patienceMs(): number | null {
     const { hits } = this.#fault;
+    // That wait would count toward `recoverWithin`. A search also tries the point without the limit.
+    if (this.#help.limitMs > 0 && delaysRepeats(this.#point.fault)) return null;
     if (hits === 'publish') return GIVES_UP_MS.publish;
     if (hits === 'dependency') return outageMsOf(this.#options) + GIVES_UP_MS.exchange;
     if (awaitsRepeat(this.#point)) return null;

@@ -120,7 +120,7 @@ export function lastResort(point: FaultPoint, { miss }: Proof): FaultPoint | nul
 }
 
 /** Work that lockstep cannot hold back, such as the test's own HTTP requests, all follows this point. */
-function beforeAnyWork(point: FaultPoint, { services }: Baseline): FaultPoint {
+export function beforeAnyWork(point: FaultPoint, { services }: Baseline): FaultPoint {
   const { fault, service, stream, dependency, server, alone, together } = point;
   const nth = sumOf(
     services.filter(({ name }) => name === (service ?? name)),

@@ -438,6 +438,11 @@ export function leavesMessage(fault: ServiceFault): boolean {
   return hits === 'process' && fault !== 'sigterm' && !isFinished;
 }
 
+/** Whether the test's requests wait longer for their reply under it. */
+export function delaysRepeats(fault: ServiceFault): boolean {
+  return ['publish', 'exchange', 'dependency'].includes(FAULTS[fault].hits);
+}
+
 /** A client may notice only late that its pull request is gone. */
 export function isSlowToHeal(fault: ServiceFault): boolean {
   return isOutage(fault) || FAULTS[fault].disconnects === true;

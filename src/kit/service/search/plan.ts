@@ -1,17 +1,21 @@
 /** The trials of a search: their points and their order. */
 import { groupBy } from '../../../base/collections.js';
 import { createPrng } from '../../../base/prng.js';
+import { HTTP } from '../proxy/traffic.js';
 import { backlogGoals } from './backlog.js';
 import type { Baseline } from './baseline.js';
 import { holdsPartOfItsBatch } from './batches.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
-import { FAULTS, isOutage, isOutsideHandlers, leavesMessage } from './faults.js';
+import { delaysRepeats, FAULTS, isOutage, isOutsideHandlers, leavesMessage } from './faults.js';
+import { FINAL_FRAMES } from './frame-points.js';
 import { goalsWith, type Goal } from './goal.js';
-import { withHold } from './holds.js';
+import { inputAt, withHold } from './holds.js';
 import { overtakenGoals } from './overtaking.js';
 import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { responseOf } from './responses.js';
+import { numbersOf } from './sends.js';
+import { sideRelayGoals } from './side-relays.js';
 import { connectedGoals, hasSiblings, isForTeam, standbyGoals, teamGoals } from './team-points.js';
 
 export interface PlannedTrial {
@@ -42,11 +46,27 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   const plan = planRounds(baseline, options);
   if (options.arm.recoverWithin === undefined) return plan;
   const { trials, omitted } = planRounds(baseline, { ...options, arm: untimed(options.arm) });
-  const timed = new Set(plan.trials.map(keyOf));
+  const timed = plan.trials.filter(({ point }) => !followsAllWork(point, baseline));
+  const hasRequests = baseline.services.some(({ steps }) =>
+    steps.some(({ kind, subscription }) => kind === 'request' && subscription !== HTTP),
+  );
+  // A timed trial repeats a request at once, which can repair the damage.
+  const whole = timed.filter(({ point }) => !(hasRequests && delaysRepeats(point.fault)));
+  const keys = new Set(whole.map(keyOf));
   const others = trials
-    .filter((trial) => !timed.has(keyOf(trial)))
+    .filter((trial) => !keys.has(keyOf(trial)))
     .map((trial) => ({ ...trial, isUntimed: true }));
-  return { trials: [...plan.trials, ...others], omitted };
+  return { trials: [...timed, ...others], omitted };
+}
+
+/** Whether it comes after the answer to the test's last message, which may be the only one of its kind. */
+function followsAllWork(point: FaultPoint, baseline: Baseline): boolean {
+  const { services, streams, sends, sentByTest } = baseline;
+  const { frame } = FAULTS[point.fault];
+  if (frame?.passes !== true || !FINAL_FRAMES.includes(frame.at)) return false;
+  const service = services.find(({ name }) => name === point.service);
+  const struck = service && inputAt(point, service, streams);
+  return struck !== undefined && numbersOf(services, sends)(struck) === sentByTest;
 }
 
 export function untimed({ recoverWithin: _, ...others }: ArmOptions): ArmOptions {
@@ -72,7 +92,8 @@ function planRounds(baseline: Baseline, options: PlanOptions): SearchPlan {
       ? [...teamGoals(fault, found, baseline), ...connectedGoals(fault, found, baseline)]
       : [];
     const ofTeams = isUntimed ? [...ofSiblings, ...standbyGoals(fault, found, baseline)] : [];
-    for (const goal of [...planned, ...ofTeams]) {
+    const ofRelays = options.needsLaterWork ? sideRelayGoals(fault, found, baseline) : [];
+    for (const goal of [...planned, ...ofTeams, ...ofRelays]) {
       for (const [round, where] of goal.points.entries()) {
         const keepsOrder = goal.path !== undefined && needsNoHold(fault, options);
         const given = { fault, ...where, ...(keepsOrder && { hold: 0 }) };

@@ -15,7 +15,8 @@ type Part = Site<TimedStep> & Pick<Goal, 'path'>;
 
 /**
  * Splits a site by the kinds of message that the service was handling, and by their paths: of each
- * consumer and subscription, the one that it finished next. What precedes all messages is a part too.
+ * consumer and subscription, the one that it finished next. What precedes all messages is a part too,
+ * and so are the removals of keys.
  */
 export function byHandler(
   site: Site<TimedStep>,
@@ -34,7 +35,7 @@ export function byHandler(
   const handlers = new Set(site.steps.filter((step) => ends.has(step)).map(handlerOf));
   const isEarly = earlyRule(steps);
   const keyOf = (step: TimedStep): string =>
-    isEarly(step) ? 'start' : handlers.size < 2 ? '' : handlerOf(step);
+    isEarly(step) ? 'start' : `${step.removesKey} ${handlers.size < 2 ? '' : handlerOf(step)}`;
   const parts = partsOf(site, keyOf).sort(
     (one, other) => Number(isEarly(one.steps[0]!)) - Number(isEarly(other.steps[0]!)),
   );

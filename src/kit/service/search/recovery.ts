@@ -1,37 +1,19 @@
 /**
  * Watches whether services work again after a fault. Work is a message that arrived after the fault
  * and was finished, so neither a prefetch nor a heartbeat counts. Where nothing is ever finished,
- * as in a watch, the arrival and a publish have to do. For a service that only publishes, its publishes do.
+ * as in a watch, the arrival and a publish have to do. For a service that only publishes, its publishes do,
+ * and one that a stream stores anew counts before a repeat or a refused one.
  */
-import { getOrInsert, maxOf, minOf } from '../../../base/collections.js';
+import { getOrInsert, groupBy, maxOf, minOf, setBounded } from '../../../base/collections.js';
 import { INPUTS, inputsIn, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
 import { withoutIds } from './sites.js';
+import { tellingOutputs, withoutHeartbeats, type Sign, type Source } from './work-sources.js';
 
 const FINISHES: readonly StepKind[] = ['ack', 'term', 'reply'];
 /** For one source. A fault that outlasts these keeps the later half. */
 const SIGNS_MAX = 100_000;
 /** Subjects with ids that look like words could fill any table. Outputs may take half of it. */
 const SOURCES_MAX = 1_000;
-
-/** A piece of work that began and ended at these times. */
-interface Sign {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
-/** What one instance took from one source, or published on one kind of subject. */
-interface Source {
-  readonly service: string;
-  readonly name: string;
-  readonly key: string;
-  readonly isOutput: boolean;
-  count: number;
-  last: Step;
-  /** False if the instance had left it when the fault began, as after one look at a bucket. */
-  isLive: boolean;
-  readonly arrivals: Sign[];
-  readonly finished: Sign[];
-}
 
 export interface Watched {
   /** The instances whose work is one: the result is the same for all of them; null: it is not watched. */
@@ -43,6 +25,8 @@ export interface Watched {
   /** Tells the consumers of a stream apart, also across their replacement. */
   readonly consumerOf: (step: Step) => string;
   readonly isSubscribed: (step: Step) => boolean;
+  /** Whether the test or the subject itself says so. */
+  readonly isHeartbeat: (output: Source) => boolean;
 }
 
 export class Recovery {
@@ -50,6 +34,8 @@ export class Recovery {
   readonly #sources = new Map<string, Source>();
   /** The keys of the sources of which any instance has finished a message. */
   readonly #finishing = new Set<string>();
+  /** The messages that streams have confirmed. */
+  readonly #stored = new Map<string, true>();
   #hasBegun = false;
   #endedMs = Infinity;
 
@@ -76,9 +62,11 @@ export class Recovery {
   add(step: TimedStep): void {
     const { kind, atMs, handling, isLost, rejection } = step;
     const isFinish = FINISHES.includes(kind) && handling !== undefined && rejection !== 'busy';
+    if (!isLost && kind === 'publishAck') return this.#addConfirmation(step);
     if (isLost || !(isFinish || kind === 'publish' || INPUTS.includes(kind))) return;
     const source = this.#sourceOf(step);
     if (source === null) return;
+    source.varies ||= step.label !== source.last.label;
     source.last = step;
     if (isFinish) this.#finishing.add(source.key);
     else source.count++;
@@ -169,6 +157,17 @@ export class Recovery {
     );
   }
 
+  #addConfirmation({ service, subject, label, stream, seq, atMs }: TimedStep): void {
+    const message = `${stream!} ${seq!}`;
+    if (this.#stored.has(message)) return;
+    setBounded(this.#stored, message, true);
+    const source = this.#sourceOf({ service, subject, label, kind: 'publish' });
+    if (source === null) return;
+    source.isStored = true;
+    const sent = source.arrivals.at(-1);
+    if (sent !== undefined) this.#keep(source.finished, { fromMs: sent.fromMs, toMs: atMs });
+  }
+
   #firstLaterWork(): { readonly name: string; readonly last: Step; readonly toMs: number }[] {
     const { teamOf, counts } = this.#watched;
     const shared = new Map<string, Source[]>();
@@ -193,19 +192,24 @@ export class Recovery {
     const outputs = [...this.#sources.values()].filter(
       ({ isOutput, service }) => isOutput && service === source.service,
     );
-    const outputMs = minOf(outputs.map(firstMs));
+    const work = withoutHeartbeats(outputs, this.#watched.isHeartbeat);
+    const outputMs = minOf((work.length > 0 ? work : outputs).map(firstMs));
     return Math.max(firstMs(source), outputMs === Infinity ? 0 : outputMs);
   }
 
-  /** The sources that show whether their service works. A single publish may be a greeting. */
+  /** The sources that show whether their service works. */
   #telling(): Source[] {
     const all = [...this.#sources.values()];
     const readers = new Set(all.flatMap(({ isOutput, service }) => (isOutput ? [] : service)));
     const isReader = (service: string): boolean =>
       [...readers].some((each) => this.#isSameTeam(each, service));
-    return all.filter(({ isOutput, service, count, last }) =>
-      isOutput ? count > 1 && !isReader(service) : !this.#watched.isBeside(last),
-    );
+    const { isBeside, isHeartbeat } = this.#watched;
+    const outputs = all.filter(({ isOutput, service }) => isOutput && !isReader(service));
+    const byInstance = groupBy(outputs, ({ service }) => service);
+    return [
+      ...all.filter(({ isOutput, last }) => !isOutput && !isBeside(last)),
+      ...[...byInstance.values()].flatMap((own) => tellingOutputs(own, isHeartbeat)),
+    ];
   }
 
   #isSameTeam(one: string, other: string): boolean {
@@ -213,8 +217,9 @@ export class Recovery {
     return one === other || (teamOf(one) !== null && teamOf(one) === teamOf(other));
   }
 
-  #signsOf({ key, finished, arrivals }: Source): Sign[] {
-    return this.#finishing.has(key) ? finished : arrivals;
+  #signsOf({ key, isOutput, finished, arrivals }: Source): Sign[] {
+    const isStored = isOutput && finished.some(({ fromMs }) => fromMs >= this.#endedMs);
+    return isStored || this.#finishing.has(key) ? finished : arrivals;
   }
 
   #keep(signs: Sign[], sign: Sign): void {
@@ -223,7 +228,7 @@ export class Recovery {
     if (signs.push(sign) > SIGNS_MAX) signs.splice(0, SIGNS_MAX / 2);
   }
 
-  #sourceOf(step: TimedStep): Source | null {
+  #sourceOf(step: Step): Source | null {
     const { service, kind } = step;
     const isOutput = kind === 'publish';
     const name = sourceNameOf(step);
@@ -233,7 +238,7 @@ export class Recovery {
     if (!this.#sources.has(id) && this.#sources.size >= limit) return null;
     return getOrInsert(this.#sources, id, () => {
       const empty = { count: 0, last: step, isLive: this.#hasBegun, arrivals: [], finished: [] };
-      return { service, name, key, isOutput, ...empty };
+      return { service, name, key, isOutput, varies: false, isStored: false, ...empty };
     });
   }
 }

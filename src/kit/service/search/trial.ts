@@ -12,7 +12,7 @@ import type { Expected } from './armed-fault.js';
 import { observeBaseline, type Baseline } from './baseline.js';
 import { missedConsumers } from './missed-consumers.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
-import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
+import { delaysRepeats, FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
 import { missed, type Proof } from './injection.js';
 import { connectionsMet, sourcesMet } from './late-sources.js';
@@ -20,6 +20,7 @@ import { tellingMet } from './telling-messages.js';
 import { deliveryName, newInputsIn } from './paths.js';
 import type { Progress } from './progress.js';
 import type { Trial } from './report.js';
+import { sideRelaysMet } from './side-relays.js';
 import { Stock } from './stock.js';
 
 /** The argument of a searched test. */
@@ -177,17 +178,17 @@ function proofOf(
       name === (source ?? name) && !(holdsAllWork(point) && unfinishedSources.includes(name)),
   );
   if (!needsWork || (workedMs !== null && idle.length === 0)) {
+    const isTimed = setup.arm.recoverWithin !== undefined;
     const unseen = unfinishedSources.map((name) =>
       needsWork && idleSources.includes(name)
         ? `new messages of ${name} after an outage`
         : `when a message of ${name} is done (no ack)`,
     );
+    for (const name of isTimed ? unfinishedSources : [])
+      unseen.push(`recoverWithin for the work on ${name} (only its deliveries are timed)`);
     if (isOutsideHandlers(point) && expected.shape === null)
       unseen.push(`an exchange with ${point.dependency!} whose size differs in each trial`);
-    if (
-      isRepeatedEarly(parts.traffic.steps) &&
-      ['publish', 'exchange', 'dependency'].includes(hits)
-    )
+    if (!isTimed && delaysRepeats(point.fault) && isRepeatedEarly(parts.traffic.steps))
       unseen.push('a reply that comes after the test has repeated its request');
     const inputs = isOutage(point.fault)
       ? inputsIn(parts.traffic.steps)
@@ -198,7 +199,9 @@ function proofOf(
     const struck =
       step !== null && (step.consumer ?? step.door) !== undefined ? [step] : circumstances.inHand;
     const before = parts.traffic.steps.filter(({ atMs }) => atMs <= circumstances.beganMs);
+    const after = parts.traffic.steps.filter(({ atMs }) => atMs >= recovery.endedMs);
     const met = [
+      sideRelaysMet(point, expected, after),
       tellingMet(point, expected, parts.traffic.steps, circumstances),
       ...(hits === 'server' ? [sourcesMet(point, expected, before)] : []),
       ...(point.fault === 'partition'

@@ -1,4 +1,5 @@
 /** Says whose work shows the recovery from one fault. */
+import { isNamedHeartbeat } from '../heartbeats.js';
 import type { Service } from '../service.js';
 import { identityIn } from './consumers.js';
 import type { FaultPoint } from './fault-point.js';
@@ -39,6 +40,8 @@ export function watchedIn(
       !target.services.some(
         ({ name, proxies }) => counts(name) && proxies.observer.hasSubscribed(subscription),
       ),
+    isHeartbeat: ({ last, isStored }) =>
+      isNamedHeartbeat(last.subject, target.parts.traffic.heartbeats, isStored),
     consumerOf: (step) => identityIn(target.parts.traffic, step),
     isSubscribed: ({ service, consumer }) =>
       consumer === undefined ||

@@ -12,6 +12,7 @@ function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []):
     isBeside: () => false,
     consumerOf: () => '',
     isSubscribed: () => true,
+    isHeartbeat: () => false,
   });
   recovery.begin();
   recovery.end(1_000);

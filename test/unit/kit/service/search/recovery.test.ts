@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
 import { Recovery, type Watched } from '../../../../../src/kit/service/search/recovery.js';
 import { stepsOf } from '../../../../support/nats/steps.js';
@@ -11,10 +11,14 @@ const published = (subject: string, ...times: number[]): TimedStep[] =>
     service: 'shop',
     kind: 'publish',
     subject,
-    label: '',
+    label: `${subject} ${atMs}`,
     atMs,
     isLost: false,
   }));
+const stored = (subject: string, seq: number, atMs: number): TimedStep[] => {
+  const [publish] = published(subject, atMs);
+  return [publish!, { ...publish!, kind: 'publishAck', stream: 'OUT', seq, atMs: atMs + 1 }];
+};
 
 function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> = {}): Recovery {
   const recovery = new Recovery({
@@ -23,6 +27,7 @@ function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> 
     isBeside: () => false,
     consumerOf: ({ consumer = '' }) => consumer,
     isSubscribed: () => true,
+    isHeartbeat: () => false,
     ...rules,
   });
   for (const step of before) recovery.add(step);
@@ -81,6 +86,38 @@ it('a service that only publishes has to publish each kind again, but not its gr
     ...published('orders.7', 3, 4),
   ];
   expect(watch(before, published('up', 1_010)).idleSources).toEqual(['orders.*']);
+});
+
+describe('a relay', () => {
+  const isHeartbeat: Watched['isHeartbeat'] = ({ name }) => name === 'up';
+  const ticks = published('tick', 1_001, 1_002, 1_003, 1_004).map((step) => ({
+    ...step,
+    label: 'tick',
+  }));
+  const early = [...stored('out.1', 1, 0), ...stored('out.2', 2, 10)];
+
+  it.each([
+    ['a named heartbeat', published('up', 1_010, 1_020)],
+    ['a heartbeat with one body', ticks],
+  ])('whose subjects come once does not work by %s', (_, beats) => {
+    const before = [...published('out.alice', 0), ...published('out.bob', 10)];
+    expect(watch(before, beats, { isHeartbeat }).recoveryMs).toBeNull();
+    const later = [...beats, ...published('out.carol', 6_000), ...published('out.dave', 7_000)];
+    expect(watch(before, later, { isHeartbeat }).recoveryMs).toBe(5_000);
+  });
+
+  it('that only has a heartbeat works by that', () => {
+    const before = [...published('hello', 0), ...published('up', 10)];
+    expect(watch(before, published('up', 1_010), { isHeartbeat }).recoveryMs).toBe(10);
+  });
+
+  it.each([
+    ['a repeat', stored('out.2', 2, 1_010)],
+    ['a refused publish', published('out.3', 1_010)],
+  ])('works by %s only if it stores nothing new', (_, first) => {
+    expect(watch(early, first).recoveryMs).toBe(10);
+    expect(watch(early, [...first, ...stored('out.3', 3, 5_999)]).recoveryMs).toBe(5_000);
+  });
 });
 
 it('each watch has to give work again, unless the service had left it', () => {

@@ -16,6 +16,7 @@ it.each([
     isBeside: () => false,
     consumerOf: ({ consumer = '' }) => consumer,
     isSubscribed: () => true,
+    isHeartbeat: () => false,
   });
   recovery.begin();
   recovery.end(0);
