@@ -159,11 +159,11 @@ async function lookAtConsumers(
   const used = checked.filter(({ info }) => objectOf(info['delivered'])['consumer_seq'] !== 0);
   const examined = used.length + traffic.steps.length + traffic.replies;
   const { outcome } = decideOn([{ unit: 'signs of work', required: 1, examined, violations: 0 }]);
-  return outcome === 'passed'
-    ? MET
-    : {
-        seen: 'no service was seen to receive or send a message: compare its subjects and filters with those of the test',
-      };
+  if (outcome === 'passed') return MET;
+  const advice = test.parts.isUnderFault()
+    ? 'the fault may have stopped it before its first one'
+    : 'compare its subjects and filters with those of the test';
+  return { seen: `no service was seen to receive or send a message: ${advice}` };
 }
 
 /** A client that fetches has no pull request waiting while it works. One that only looks never acknowledges. */
