@@ -20,6 +20,9 @@ export type StreamConfig = Json & { readonly name: string };
 export const FULL = 'discard: new';
 /** What a server responds at these limits. */
 export const FULL_REFUSAL = /maximum (messages|bytes)( per subject)? exceeded/;
+/** Half of the whole numbers that a double holds exactly. */
+const FIRST_SEQ_MAX = 2 ** 52;
+
 /** The errors for an oversized message, and for a batch that contains such a message. */
 export const SIZE_REFUSAL = /message size exceeds|message too? large|batch is incomplete/;
 
@@ -459,6 +462,11 @@ function checkSourceLimits(where: string, config: Json): void {
 }
 
 function checkFeatures(where: string, config: Json): void {
+  if (numberOf(config['first_seq']) > FIRST_SEQ_MAX)
+    throw ruleError(
+      `${where}.first_seq`,
+      `it is too high to count from; write at most ${FIRST_SEQ_MAX}`,
+    );
   for (const [key, why] of Object.entries(UNCHECKED)) {
     if (config[key] === true) throw ruleError(`${where}.${key}`, why);
   }

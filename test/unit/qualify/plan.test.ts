@@ -199,6 +199,7 @@ describe('a scenario with streams', () => {
     ['streams[0].info', { streams: [{ info: 'test/fixtures/nats/ORDERS.gaps.json' }] }],
     ['streams[0].publish.size', { streams: [{ ...ONE[0], publish: { size: 3 } }] }],
     ['streams[0].publish.subjects', { streams: [{ ...ONE[0], publish: { subjects: ['T'] } }] }],
+    ['streams[0].config.first_seq', { streams: [{ config: { name: 'S', first_seq: 2 ** 53 } }] }],
     ['faults[0].stream', { faults: [{ kill: 'leader', stream: 'T', at: '1s' }] }],
     ['faults[0].update', { faults: [{ update: {}, at: '1s' }] }],
     ['faults[0].update.subjects', { faults: [{ update: { subjects: ['t'] }, at: '1s' }] }],
