@@ -145,7 +145,10 @@ export class TestedConsumer implements Client, Changeable {
   resultOf(published: readonly Published[]): ConsumerResult {
     const { messages: delivered, total, confirmed, repeated, newest } = this.#deliveries;
     const { length: missed } = published.filter(
-      (message) => message.seq !== null && message.sentMs < newest.sentMs && this.#isOpen(message),
+      (message) =>
+        (message.seq !== null || message.wasRead === true) &&
+        message.sentMs < newest.sentMs &&
+        this.#isOpen(message),
     );
     const { name } = this;
     return { name, delivered, redelivered: total - delivered, confirmed, repeated, missed };

@@ -398,6 +398,17 @@ it.each<[Json, 'deletes' | 'rollups', string[]]>([
   });
 });
 
+it('a consumer has missed an unanswered message only if somebody has read it', async () => {
+  expect.assertions(1);
+  await run({ consumers: [PUSH] }, null, 1, ({ consumers, ledger }) => {
+    const message = ledger.add('s.a', 16, 0);
+    const missed = [false, true].map(
+      (wasRead) => consumers[0]!.resultOf([{ ...message, wasRead }]).missed,
+    );
+    expect(missed).toEqual([0, 1]);
+  });
+});
+
 it('each workload has a bug to find', () => {
   const tested = BUGS.flatMap(([, , { workloads = [] }]) => workloads);
   expect(new Set(tested)).toEqual(new Set(WORKLOAD_NAMES));
