@@ -2,13 +2,17 @@
 import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { StreamState } from '../core/stream/types.js';
+import type { Disturbances } from './disturbances.js';
 import type { Published, Refused } from './ledger.js';
 import type { Copy } from './losses.js';
-import { EXPECTED_REVISION, type Publisher } from './publisher.js';
+import { EXPECTED_REVISION, isInBatch, type Publisher } from './publisher.js';
 import type { Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
+
+/** A client gives up a publish after this time. */
+const AWAITED_MS = 5_000;
 
 export function storedRefusals(refused: readonly Refused[], seqOf: Seen['seqOf']): Obstacle[] {
   const stored = refused.flatMap(({ message, response }) => {
@@ -110,6 +114,34 @@ export function misnumbered(
       return `it has stored ${what}, the first as ${grouped(seq)}`;
     }),
   ];
+}
+
+/**
+ * The messages without an acknowledgement that lie behind one which was sent when they could no longer be on
+ * their way. With one message for each subject, such a message replaces a newer value.
+ *
+ * @param found  by one reading, so that no sequence has two messages
+ */
+export function storedLate(
+  messages: readonly Published[],
+  found: ReadonlyMap<Published, number>,
+  { passedUntilMs }: Pick<Disturbances, 'passedUntilMs'>,
+): Obstacle[] {
+  // A batch gets its sequences with its commit.
+  const placed = messages.flatMap((message) => {
+    const seq = message.seq ?? found.get(message);
+    return seq === undefined || isInBatch(message) ? [] : { message, seq };
+  });
+  const late: number[] = [];
+  let latestMs = -Infinity;
+  for (const { message, seq } of placed.sort((one, other) => one.seq - other.seq)) {
+    if (message.seq !== null) latestMs = Math.max(latestMs, message.sentMs);
+    else if (latestMs > passedUntilMs(message.sentMs + AWAITED_MS)) late.push(seq);
+  }
+  return proven('shifted', 'order', late, (seq, amount) => {
+    const what = `${counted(amount, 'unacknowledged message')} behind much later ones`;
+    return `it has stored ${what}, the first as ${grouped(seq)}`;
+  });
 }
 
 /** Nothing acknowledges the messages of a stream with sources, so the reports of its replicas have to show their sequences. */

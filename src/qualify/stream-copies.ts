@@ -22,6 +22,7 @@ import {
   misnumbered,
   misweighed,
   startedTooLow,
+  storedLate,
   type ReportedCopy,
 } from './misreports.js';
 import { readCopy } from './reading.js';
@@ -139,6 +140,9 @@ export class StreamCopies {
     const flaws = [
       ...(input === null ? oversized(ledger.messages, periods) : []),
       ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
+      ...(input === null
+        ? storedLate(ledger.messages, checked.found, this.#options.disturbances)
+        : []),
       ...(hasSources(config) ? startedTooLow(watch.sightings, firstSeq) : []),
       ...(isCurrent ? [...this.#excessIn(copies, readMs), ...miscounts] : []),
     ];

@@ -1,6 +1,7 @@
 /** What a stream says of its messages, against what was published and read. */
 import { expect, it } from 'vitest';
 import { Alterations } from '../../../src/qualify/alterations.js';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { ID_HEADER, idHeaderOf, Ledger, type Published } from '../../../src/qualify/ledger.js';
 import {
   copiedRefusals,
@@ -8,6 +9,7 @@ import {
   misnumbered,
   misweighed,
   startedTooLow,
+  storedLate,
   storedRefusals,
 } from '../../../src/qualify/misreports.js';
 import { Places } from '../../../src/qualify/places.js';
@@ -145,6 +147,23 @@ it.each([
 ])('a stream with sources and first_seq 100 reports %j', (report, amounts) => {
   const sightings = new Map([['n1', [{ ...report, atMs: 0 }]]]);
   expect(startedTooLow(sightings, 100).map(({ amount }) => amount)).toEqual(amounts);
+});
+
+it.each<[string, { sentMs?: number; seq?: number; holdMs?: number; isBatch?: boolean }, number[]]>([
+  ['8 s later', {}, [1]],
+  ['6 s later', { sentMs: 6_000 }, []],
+  ['8 s later, and is stored behind it', { seq: 3 }, []],
+  ['8 s later, after a freeze has begun', { holdMs: 6_000 }, []],
+  ['8 s after the start of its batch', { isBatch: true }, []],
+])('beside an unanswered message, another was sent %s', (_, given, amounts) => {
+  const { sentMs = 8_000, seq = 1, holdMs, isBatch = false } = given;
+  const [ledger, disturbances] = [new Ledger(0), new Disturbances()];
+  const unanswered = ledger.add('a', 16, 0);
+  if (isBatch) unanswered.headers = { 'Nats-Batch-Id': 'a' };
+  if (holdMs !== undefined) disturbances.hold('freeze', holdMs);
+  ledger.acknowledge(ledger.add('a', 16, sentMs), seq);
+  const late = storedLate(ledger.messages, new Map([[unanswered, 2]]), disturbances);
+  expect(late.map(({ amount }) => amount)).toEqual(amounts);
 });
 
 it('a header takes its bytes from the size of a message', () => {
