@@ -676,11 +676,28 @@ describe('with publishes', () => {
   it('the removal of a key gets points of its own', () => {
     const placesWith = (removesKey: boolean): unknown[] =>
       pointsOf(
-        publishing(inHandlers((at) => (at === 5 && removesKey ? { removesKey } : {}))),
+        publishing(inHandlers((at) => (at === 5 && removesKey ? { removesKey: 'DEL' } : {}))),
         'losePublish',
       ).map(({ nth }) => nth);
     expect(placesWith(false)).not.toContain(6);
     expect(placesWith(true)).toContain(6);
+  });
+
+  it('a handler that writes a key and removes another keeps the point at its write', () => {
+    const baseline = publishing([
+      ...inHandlers(() => ({})),
+      publish('in.out', 615, { removesKey: 'DEL' }),
+    ]);
+    expect(pointsOf(baseline, 'losePublish').map(({ nth }) => nth)).toEqual(
+      expect.arrayContaining([6, 7]),
+    );
+  });
+
+  it('the delivery of a removal takes a path of its own', () => {
+    const steps = stepsOf(messages).map((step) =>
+      step.seq === 6 ? { ...step, removesKey: 'DEL' } : step,
+    );
+    expect(pointsOf(publishing([], steps), 'killAfterAck').map(({ nth }) => nth)).toContain(6);
   });
 
   it('a point at which requests wait longer is timed without that, and also tried with it', () => {
@@ -698,11 +715,14 @@ describe('with publishes', () => {
     ['out', [10, 20], 1],
     ['out', [10], 0],
     ['out', [10, 850], 0],
-    ['status', [10, 20], 0],
+    ['out', [105, 110], 1],
   ])(
     'a relay on %s at %j beside handlers gets %s outages before any work',
     (subject, times, count) => {
-      const baseline = publishing(times.map((atMs) => publish(subject, atMs)));
+      const baseline = publishing([
+        ...times.map((atMs) => publish(subject, atMs)),
+        ...[50, 950].map((atMs) => publish('announce', atMs)),
+      ]);
       for (const fault of ['partition', 'serverRestart', 'rollingRestart'] as const) {
         const early = pointsOf(baseline, fault).filter(
           ({ at, hold }) => at === 'ready' && hold === undefined,
@@ -714,15 +734,26 @@ describe('with publishes', () => {
 
   it('a pass names such a relay, unless it has published after the outage', () => {
     const baseline = publishing([publish('out', 10), publish('out', 20)]);
-    const text = 'work of a relay or a timer of shop after a partition';
+    const text = 'work of a relay or a timer of shop on out after a partition';
     const met = (later: TimedStep[]): unknown =>
       sideRelaysMet({ fault: 'partition' }, baseline, later);
     expect(met(publishing(inHandlers(() => ({}))).services[0]!.steps.slice())).toEqual({
       tested: [],
       notTested: [text],
     });
+    expect(met([publish('announce', 30)])).toEqual({ tested: [], notTested: [text] });
     expect(met([publish('out', 30)])).toEqual({ tested: [text], notTested: [] });
   });
+});
+
+it('with siblings, each timed kill also comes without the limit, so that they can take its messages', () => {
+  const baseline = baselineOf(work([20, 20], 'serial'), { hasSiblings: true });
+  const { trials } = planSearch(baseline, {
+    ...optionsOf('randomKill'),
+    arm: { recoverWithin: '5s' },
+  });
+  const untimed = trials.flatMap(({ point, isUntimed }) => (isUntimed === true ? point : []));
+  expect(untimed).toEqual(pointsOf(baseline, 'randomKill'));
 });
 
 it.each([false, true])('recoverWithin takes no point away, with siblings: %s', (hasSiblings) => {

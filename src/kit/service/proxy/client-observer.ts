@@ -76,6 +76,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #received = new Map<string, OwnStep>();
   /** By subscription and reply subject. A client may use one for all its requests. */
   readonly #requestCounts = new Map<string, number>();
+  /** The deliveries that remove a key, by their reply subject. */
+  readonly #removals = new Map<string, Pick<Step, 'removesKey'>>();
   #process: ClientProcess;
   #refusal: Refusal = { fits: () => false, untilMs: 0 };
   #refused = 0;
@@ -363,8 +365,8 @@ export class ClientObserver implements ConnectionObserver {
       connection.isOpen;
     // The refusal may begin with this very frame.
     const step = { kind: 'publish', subject, label } as const;
-    const removal = KEY_REMOVAL.test(headers) && { removesKey: true };
-    if (this.#pass({ ...step, ...removal }, connection.isOpen && !isRefused())) return true;
+    if (this.#pass({ ...step, ...removalIn(headers) }, connection.isOpen && !isRefused()))
+      return true;
     if (!isRefused()) return false;
     const { body = null, isOutage = false, unanswered = 0 } = this.#refusal;
     const isAnswered = reply !== null && this.#refused >= unanswered;
@@ -397,8 +399,11 @@ export class ClientObserver implements ConnectionObserver {
     if (message.headers['nats-msg-size'] === undefined) record.add(message, 'stream');
     setBounded(this.#consumers, `${stream}.${consumer}`, true);
     const own = record.consumer(consumer);
+    const removal = removalIn(frame.headers);
+    if (removal.removesKey !== undefined) setBounded(this.#removals, frame.reply!, removal);
     const step = {
       ...stepOf('delivery', frame.subject, delivery),
+      ...removal,
       fingerprint: fingerprintOf(`${frame.subject} `, frame.payload),
       ...(delivery.attempt > 1 && own.hastened.has(seq) && { isEarly: true }),
     };
@@ -423,7 +428,8 @@ export class ClientObserver implements ConnectionObserver {
     const subject = this.#traffic.deliveredSubjects.get(frame.subject) ?? frame.subject;
     if (this.#service !== null) this.#traffic.answeredStreams.add(stream);
     const withEarlier = kind === 'ack' && record.config['ack_policy'] === 'all';
-    const passes = this.finish(stepOf(kind, subject, delivery), connection, withEarlier);
+    const step = { ...stepOf(kind, subject, delivery), ...this.#removals.get(frame.subject) };
+    const passes = this.finish(step, connection, withEarlier);
     if (passes) record.addAck(seq, kind, kind === 'nak' ? parseNakDelayMs(frame.payload) : 0);
     else record.addLostAck(seq);
     return passes;
@@ -451,7 +457,8 @@ export class ClientObserver implements ConnectionObserver {
       if (!endsBatch(frame))
         this.#traffic.stream(stream).add(messageOf(frame, seq, sentMs), source);
       const { subject } = frame;
-      passes = this.#pass({ kind: 'publishAck', subject, label, stream, seq }, connection.isOpen);
+      const step = { kind: 'publishAck', subject, label, stream, seq } as const;
+      passes = this.#pass({ ...step, ...removalIn(frame.headers) }, connection.isOpen);
       if (!passes) this.#process.expectLateRetry(request);
     }
     // After "no responders" a client usually tries again, unless it asks for an optional service.
@@ -477,11 +484,11 @@ export class ClientObserver implements ConnectionObserver {
   }
 
   #pass(step: OwnStep, isOpen: boolean): boolean {
-    // A timer may send a heartbeat or renew a lease in a bucket, while the work still waits for a time-out.
+    // A timer may send a core message or renew a lease in a bucket, while the work still waits for a time-out.
     const { kind, subject } = step;
     const mayBeTimer = (): boolean =>
-      subject.startsWith('$KV.') || isNamedHeartbeat(subject, this.#traffic.heartbeats, false);
-    const isOutput = kind === 'ack' || (kind === 'publish' && !mayBeTimer());
+      subject.startsWith('$KV.') || isNamedHeartbeat(subject, this.#traffic.heartbeats, true);
+    const isOutput = kind === 'ack' || (kind === 'publishAck' && !mayBeTimer());
     if (isOpen && isOutput) this.#process.onOutput();
     return this.#service === null ? isOpen : this.#traffic.pass(this.#named(step), isOpen);
   }
@@ -497,6 +504,11 @@ function stepOf(
   { storedMs: _, ...delivery }: Delivery,
 ): OwnStep {
   return { kind, subject, label: storedLabel(delivery), ...delivery };
+}
+
+function removalIn(headers: string): Pick<Step, 'removesKey'> {
+  const operation = KEY_REMOVAL.exec(headers)?.[1];
+  return operation === undefined ? {} : { removesKey: operation.toUpperCase() };
 }
 
 export function labelOf({ subject, payload }: { subject: string; payload: Uint8Array }): string {

@@ -40,7 +40,7 @@ export class ClientProcess {
   readonly #endedPulls = new Map<string, EndedPull>();
   #hasConnected = false;
   #reconnectedMs = -Infinity;
-  /** Whether it has published or acknowledged since it connected again. */
+  /** Whether it has stored or acknowledged a message since it connected again. */
   #hasOutput = false;
   #isBreakHarmless = false;
   #signOfWorkMs = Date.now();

@@ -71,8 +71,8 @@ export interface Step {
   readonly door?: number;
   /** Of a delivery: lockstep has asked for it before the end of the ack wait. */
   readonly isEarly?: boolean;
-  /** Of a publish: it deletes or purges a key of a bucket. */
-  readonly removesKey?: boolean;
+  /** Its message deletes or purges a key of a bucket: `DEL` or `PURGE`. */
+  readonly removesKey?: string;
   /** Of an HTTP response: its status came well before its end. */
   readonly isStreamed?: boolean;
   /** Of a step that finishes a message. */

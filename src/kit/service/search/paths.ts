@@ -128,7 +128,8 @@ export function pathSuffix(step: Step): string {
   const { attempt = 1, among } = step;
   const equal = among === undefined ? '' : EQUALS[among];
   const again = attempt > 1 ? ' in a redelivery' : '';
-  return `${portSuffix(step)}${equal}${again}${endingOf(step)}`;
+  const removal = step.removesKey === undefined ? '' : ` for a ${step.removesKey} of a key`;
+  return `${portSuffix(step)}${removal}${equal}${again}${endingOf(step)}`;
 }
 
 /**

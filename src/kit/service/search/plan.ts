@@ -50,8 +50,12 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   const hasRequests = baseline.services.some(({ steps }) =>
     steps.some(({ kind, subscription }) => kind === 'request' && subscription !== HTTP),
   );
-  // A timed trial repeats a request at once, which can repair the damage.
-  const whole = timed.filter(({ point }) => !(hasRequests && delaysRepeats(point.fault)));
+  // A timed trial repeats a request at once, which can repair the damage, and leaves no message to another instance.
+  const whole = timed.filter(
+    ({ point: { fault, alone } }) =>
+      !(hasRequests && delaysRepeats(fault)) &&
+      !(alone === true && FAULTS[fault].hits === 'process'),
+  );
   const keys = new Set(whole.map(keyOf));
   const others = trials
     .filter((trial) => !keys.has(keyOf(trial)))

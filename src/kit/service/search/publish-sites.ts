@@ -35,8 +35,12 @@ export function byHandler(
   const handlers = new Set(site.steps.filter((step) => ends.has(step)).map(handlerOf));
   const isEarly = earlyRule(steps);
   const keyOf = (step: TimedStep): string =>
-    isEarly(step) ? 'start' : `${step.removesKey} ${handlers.size < 2 ? '' : handlerOf(step)}`;
-  const parts = partsOf(site, keyOf).sort(
+    isEarly(step) ? 'start' : handlers.size < 2 ? '' : handlerOf(step);
+  // Removals also stay among the others, so that a handler that writes and removes keeps its length.
+  const removals = partsOf(site, (step) => `${step.removesKey} ${keyOf(step)}`).filter(
+    ({ steps: [first] }) => first!.removesKey !== undefined,
+  );
+  const parts = [...partsOf(site, keyOf), ...removals].sort(
     (one, other) => Number(isEarly(one.steps[0]!)) - Number(isEarly(other.steps[0]!)),
   );
   return handlers.size < 2 ? parts : withAims(parts, (step) => ends.get(step) ?? []);

@@ -27,6 +27,8 @@ export interface Watched {
   readonly isSubscribed: (step: Step) => boolean;
   /** Whether the test or the subject itself says so. */
   readonly isHeartbeat: (output: Source) => boolean;
+  /** Whether it has come only with the start of its service. */
+  readonly isGreeting: (output: Source) => boolean;
 }
 
 export class Recovery {
@@ -157,15 +159,15 @@ export class Recovery {
     );
   }
 
-  #addConfirmation({ service, subject, label, stream, seq, atMs }: TimedStep): void {
+  #addConfirmation({ stream, seq, ...step }: TimedStep): void {
     const message = `${stream!} ${seq!}`;
     if (this.#stored.has(message)) return;
     setBounded(this.#stored, message, true);
-    const source = this.#sourceOf({ service, subject, label, kind: 'publish' });
+    const source = this.#sourceOf({ ...step, kind: 'publish' });
     if (source === null) return;
     source.isStored = true;
     const sent = source.arrivals.at(-1);
-    if (sent !== undefined) this.#keep(source.finished, { fromMs: sent.fromMs, toMs: atMs });
+    if (sent !== undefined) this.#keep(source.finished, { fromMs: sent.fromMs, toMs: step.atMs });
   }
 
   #firstLaterWork(): { readonly name: string; readonly last: Step; readonly toMs: number }[] {
@@ -203,8 +205,10 @@ export class Recovery {
     const readers = new Set(all.flatMap(({ isOutput, service }) => (isOutput ? [] : service)));
     const isReader = (service: string): boolean =>
       [...readers].some((each) => this.#isSameTeam(each, service));
-    const { isBeside, isHeartbeat } = this.#watched;
-    const outputs = all.filter(({ isOutput, service }) => isOutput && !isReader(service));
+    const { isBeside, isHeartbeat, isGreeting } = this.#watched;
+    const outputs = all.filter(
+      (each) => each.isOutput && !isReader(each.service) && !isGreeting(each),
+    );
     const byInstance = groupBy(outputs, ({ service }) => service);
     return [
       ...all.filter(({ isOutput, last }) => !isOutput && !isBeside(last)),
@@ -228,7 +232,7 @@ export class Recovery {
     if (signs.push(sign) > SIGNS_MAX) signs.splice(0, SIGNS_MAX / 2);
   }
 
-  #sourceOf(step: Step): Source | null {
+  #sourceOf(step: TimedStep): Source | null {
     const { service, kind } = step;
     const isOutput = kind === 'publish';
     const name = sourceNameOf(step);

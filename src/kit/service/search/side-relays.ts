@@ -8,12 +8,13 @@ import { FAULTS } from './faults.js';
 import type { Goal } from './goal.js';
 import type { Situations } from './injection.js';
 import { endsAfter } from './publish-sites.js';
+import { siteOf, sitesIn, siteText } from './sites.js';
 
-type Known = Pick<Baseline, 'services' | 'heartbeats'>;
+type Known = Pick<Baseline, 'services' | 'heartbeats' | 'streams'>;
 
 /**
- * The test may feed a relay in a way that lockstep cannot hold back, as through a database. If that
- * is over early, only a fault before any work is followed by some.
+ * The test may feed a relay in a way that lockstep cannot hold back, as through a database. If a
+ * kind of publish ends early, only a fault before any work is followed by some.
  */
 export function sideRelayGoals(
   fault: ServiceFault,
@@ -22,9 +23,16 @@ export function sideRelayGoals(
 ): Goal[] {
   if (!cutsOff(fault)) return [];
   return baseline.services.flatMap((service) => {
-    const inputs = inputsIn(service.steps);
-    const last = relayedBy(service, baseline).at(-1);
-    if (last === undefined || last.atMs >= inputs[inputs.length >> 1]!.atMs) return [];
+    const { steps, readyMs = 0 } = service;
+    const finished = steps.filter(({ handling }) => handling !== undefined);
+    const marks = finished.length > 0 ? finished : inputsIn(steps);
+    const halfMs = marks[marks.length >> 1]?.atMs ?? -Infinity;
+    // Each kind by itself: a timer goes on to the end, and a relay may publish while a handler runs.
+    const publishes = steps.filter(({ kind, atMs }) => kind === 'publish' && atMs > readyMs);
+    const endsEarly = sitesIn(publishes, baseline.streams).some(
+      ({ steps: own }) => own.length > 1 && own.at(-1)!.atMs < halfMs,
+    );
+    if (!endsEarly) return [];
     const where = found
       .flatMap(({ points }) => points)
       .find((each) => service.name === (each.service ?? service.name));
@@ -44,9 +52,14 @@ export function sideRelaysMet(
       continue;
     const instances = new Set(service.steps.map((step) => step.service));
     const own = later.filter((step) => instances.has(step.service));
-    const hasWorked = outsideHandlers(own, known).length > 0;
-    const text = `work of a relay or a timer of ${service.name} after a ${fault}`;
-    (hasWorked ? met.tested : met.notTested).push(text);
+    const sites = sitesIn(relayedBy(service, known), known.streams);
+    const worked = new Set(
+      outsideHandlers(own, known).map((step) => siteOf(step, sites, known.streams)),
+    );
+    for (const site of sites) {
+      const text = `work of a relay or a timer of ${service.name} on ${siteText(site.where)} after a ${fault}`;
+      (worked.has(site) ? met.tested : met.notTested).push(text);
+    }
   }
   return met;
 }

@@ -6,6 +6,9 @@ import type { FaultPoint } from './fault-point.js';
 import { siblingsOf, type FaultTarget } from './injection.js';
 import type { Watched } from './recovery.js';
 
+/** A core message that was sent before `ready` may reach the proxy this much later. */
+const GREETING_LAG_MS = 100;
+
 /**
  * @param hit  the instance that the fault has met; null: none yet
  * @internal
@@ -42,6 +45,10 @@ export function watchedIn(
       ),
     isHeartbeat: ({ last, isStored }) =>
       isNamedHeartbeat(last.subject, target.parts.traffic.heartbeats, isStored),
+    isGreeting: ({ service, last, isStored }) => {
+      const readyMs = target.parts.traffic.readyMs.get(service) ?? 0;
+      return last.atMs <= readyMs + (isStored ? 0 : GREETING_LAG_MS);
+    },
     consumerOf: (step) => identityIn(target.parts.traffic, step),
     isSubscribed: ({ service, consumer }) =>
       consumer === undefined ||

@@ -1,5 +1,5 @@
 /** Where the work of a service shows, and which of its publishes say that it works. */
-import type { Step } from '../proxy/traffic.js';
+import type { TimedStep } from '../proxy/traffic.js';
 
 /** A piece of work that began and ended at these times. */
 export interface Sign {
@@ -14,7 +14,7 @@ export interface Source {
   readonly key: string;
   readonly isOutput: boolean;
   count: number;
-  last: Step;
+  last: TimedStep;
   /** False if the instance had left it when the fault began, as after one look at a bucket. */
   isLive: boolean;
   /** Whether its messages have differed in their subject or body. */
@@ -28,6 +28,8 @@ export interface Source {
 
 /** A message that is sent more often than this, and no other like it, is no news. */
 const REPEATS_MAX = 3;
+/** Beside other work, this many core messages on subjects of their own may be mere notices. */
+const NOTICES_MAX = 3;
 const SINGLE = 'subjects that it uses once';
 
 /** @param isNamed  whether the test or the subject itself calls it a heartbeat */
@@ -39,9 +41,8 @@ export function withoutHeartbeats(
 }
 
 /**
- * Of the outputs of one instance, those that have to go on after a fault. A single publish may be a
- * greeting, so subjects that come once count only together, and only if there is no other kind.
- * Heartbeats count only if there is nothing else.
+ * Of the outputs of one instance, those that have to go on after a fault. Subjects that come once count
+ * only together, because each may be a notice. Heartbeats count only if there is nothing else.
  */
 export function tellingOutputs(
   outputs: readonly Source[],
@@ -49,8 +50,11 @@ export function tellingOutputs(
 ): Source[] {
   const work = withoutHeartbeats(outputs, isNamed);
   const kinds = work.filter(({ varies }) => varies);
-  if (kinds.length > 0) return kinds;
-  return work.length > 1 ? [together(work)] : outputs.filter(({ count }) => count > 1);
+  const singles = work.filter(({ varies }) => !varies);
+  const areWork =
+    kinds.length === 0 || singles.length > NOTICES_MAX || singles.every(({ isStored }) => isStored);
+  const telling = areWork && singles.length > 1 ? [...kinds, together(singles)] : kinds;
+  return telling.length > 0 ? telling : outputs.filter(({ count }) => count > 1);
 }
 
 function together(singles: readonly Source[]): Source {

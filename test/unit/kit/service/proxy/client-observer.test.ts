@@ -36,20 +36,33 @@ it.each(['409', 'payment:declined', 'errors/sold out'])(
   },
 );
 
+/** Publishes with these headers, and lets a stream confirm it. */
+function store({ there, back }: Connection, subject: string, header = 'Other: 1'): void {
+  const headers = `NATS/1.0\r\n${header}\r\n\r\n`;
+  const ack = '{"stream":"S","seq":1}';
+  there.write(`HPUB ${subject} _INBOX.me ${headers.length} ${headers.length}\r\n${headers}\r\n`);
+  back.write(`MSG _INBOX.me 1 ${ack.length}\r\n${ack}\r\n`);
+}
+
 it.each([
-  ['orders.paid', false],
-  ['status.shop', true],
+  ['orders.status', false],
   ['tick', true],
   ['$KV.leases.shop', true],
-])('after a reconnect and a publish on %s, it may still retry: %s', (subject, mayRetry) => {
-  const traffic = new Traffic();
-  traffic.heartbeats.add('tick');
-  const observer = new ClientObserver(traffic, 'shop');
-  observer.process.onConnected(false);
-  observer.process.onConnected(false);
-  new Connection(observer, null, () => 0).there.write(`PUB ${subject} 0\r\n\r\n`);
-  expect(observer.process.mayRetryUnseen).toBe(mayRetry);
-});
+])(
+  'after a reconnect, a core message and one that is stored on %s, it may retry: %s',
+  (subject, mayRetry) => {
+    const traffic = new Traffic();
+    traffic.heartbeats.add('tick');
+    const observer = new ClientObserver(traffic, 'shop');
+    const connection = new Connection(observer, null, () => 0);
+    observer.process.onConnected(false);
+    observer.process.onConnected(false);
+    connection.there.write('PUB announce 0\r\n\r\n');
+    expect(observer.process.mayRetryUnseen).toBe(true);
+    store(connection, subject);
+    expect(observer.process.mayRetryUnseen).toBe(mayRetry);
+  },
+);
 
 it.each([
   ['', 100, 6, false],
@@ -68,14 +81,20 @@ it.each([
 );
 
 it.each([
-  ['KV-Operation: DEL', true],
-  ['KV-Operation: PURGE', true],
+  ['KV-Operation: DEL', 'DEL'],
+  ['KV-Operation: PURGE', 'PURGE'],
   ['Other: DEL', undefined],
-])('a publish with %s removes a key: %s', (header, removesKey) => {
+])('each step of a message with %s has the removal %s', (header, removal) => {
   const traffic = new Traffic();
+  const connection = connect(traffic, 'shop');
   const headers = `NATS/1.0\r\n${header}\r\n\r\n`;
-  connect(traffic, 'shop').there.write(
-    `HPUB $KV.S.k ${headers.length} ${headers.length}\r\n${headers}\r\n`,
+  const ack = '$JS.ACK.S.c.1.1.1.0.0';
+  store(connection, '$KV.S.k', header);
+  connection.back.write(
+    `HMSG $KV.S.k 2 ${ack} ${headers.length} ${headers.length}\r\n${headers}\r\n`,
   );
-  expect(traffic.steps[0]!.removesKey).toBe(removesKey);
+  connection.there.write(`PUB ${ack} 0\r\n\r\n`);
+  expect(traffic.steps.map(({ kind, removesKey }) => [kind, removesKey])).toEqual(
+    ['publish', 'publishAck', 'delivery', 'ack'].map((kind) => [kind, removal]),
+  );
 });

@@ -272,7 +272,7 @@ describe('a retry is expected', () => {
   });
 
   it.each([
-    ['it publishes', '', 'PUB a', false],
+    ['it only sends a core message', '', 'PUB a', true],
     ['it only renews a lease', '', 'PUB $KV.leases.leader', true],
     ['it sends a heartbeat, and a publish has no response', 'PUB out _INBOX.1', 'PUB a', true],
   ])('after a reconnect, if %s', (_, before, after, isExpected) => {

@@ -13,6 +13,7 @@ function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []):
     consumerOf: () => '',
     isSubscribed: () => true,
     isHeartbeat: () => false,
+    isGreeting: () => false,
   });
   recovery.begin();
   recovery.end(1_000);

@@ -28,6 +28,7 @@ function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> 
     consumerOf: ({ consumer = '' }) => consumer,
     isSubscribed: () => true,
     isHeartbeat: () => false,
+    isGreeting: () => false,
     ...rules,
   });
   for (const step of before) recovery.add(step);
@@ -104,6 +105,23 @@ describe('a relay', () => {
     expect(watch(before, beats, { isHeartbeat }).recoveryMs).toBeNull();
     const later = [...beats, ...published('out.carol', 6_000), ...published('out.dave', 7_000)];
     expect(watch(before, later, { isHeartbeat }).recoveryMs).toBe(5_000);
+  });
+
+  it('whose subjects come once does not work by a gauge', () => {
+    const before = [...stored('out.alice', 1, 0), ...published('lag', 5)];
+    const later = [...published('lag', 1_010), ...stored('out.bob', 2, 5_999)];
+    expect(watch(before, later).recoveryMs).toBe(5_000);
+  });
+
+  it('owes neither its greetings nor a few notices again', () => {
+    const before = [
+      ...published('schemas', 0, 1),
+      ...published('elected', 5),
+      ...published('started', 6),
+      ...early,
+    ];
+    const isGreeting: Watched['isGreeting'] = ({ last }) => last.atMs <= 1;
+    expect(watch(before, stored('out.3', 3, 1_010), { isGreeting }).idleSources).toEqual([]);
   });
 
   it('that only has a heartbeat works by that', () => {

@@ -17,6 +17,7 @@ it.each([
     consumerOf: ({ consumer = '' }) => consumer,
     isSubscribed: () => true,
     isHeartbeat: () => false,
+    isGreeting: () => false,
   });
   recovery.begin();
   recovery.end(0);
