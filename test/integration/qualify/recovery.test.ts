@@ -981,7 +981,10 @@ it('after the faults, a purge that has failed is repeated, and not replaced by o
   admin.purge = (_, what) =>
     'seq' in what && what.seq > 2 ? Promise.reject(new Error('refused')) : Promise.resolve(0);
   const client = stream.workloads.get('deletes')!;
-  await client.audit(NOTHING);
+  await client.audit({
+    ...NOTHING,
+    held: new Map(stream.ledger.messages.map((each) => [each.seq!, each])),
+  });
   for (let left = 10; left > 0; left--) expect(await client.load!.step()).toBe('refused');
 });
 
