@@ -34,6 +34,7 @@ import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
 import { sideRelaysMet } from '../../../src/kit/service/search/side-relays.js';
 import { withRareStatuses } from '../../../src/kit/service/search/statuses.js';
+import { teamGoals } from '../../../src/kit/service/search/team-points.js';
 import { tellingMet } from '../../../src/kit/service/search/telling-messages.js';
 import { undividedPaths } from '../../../src/kit/service/search/between-messages.js';
 import { requestsLeftOut, whileCutOff } from '../../../src/kit/service/search/request-points.js';
@@ -881,6 +882,16 @@ describe('an instance with siblings has to work again after every fault', () => 
         (['othersAlone', 'together'] as const).find((flag) => point[flag]),
       ]),
     ).toEqual(expected);
+  });
+
+  it('the others get their trial at a point that leaves them a message', () => {
+    const baseline = baselineOf(messages, { hasSiblings: true, steps: shared });
+    const goals = [messages.length, 2].map((nth) => ({
+      points: [{ service: 'shop', at: 'work', nth } as const],
+    }));
+    expect(teamGoals('sigterm', goals, baseline)).toMatchObject([
+      { points: [{ nth: 2, othersAlone: true }] },
+    ]);
   });
 
   it.each([

@@ -11,7 +11,10 @@ import { sharedWorkRule } from './standby.js';
 
 const STANDBYS_MAX = 3;
 
-/** For each service with siblings, one more goal at the first ordinary point of a fault that ends a process or a connection. */
+/**
+ * For each service with siblings, one more goal for a fault that ends a process or a connection, at the first
+ * ordinary point that leaves them work.
+ */
 export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline: Baseline): Goal[] {
   const fields = teamFieldsOf(fault);
   if (fields === null) return [];
@@ -22,7 +25,8 @@ export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline:
     return fields.othersAlone !== true || canOthersTakeOver(point, baseline);
   });
   return Array.from(groupBy(ordinary, ({ points }) => points[0]!.service ?? '').values(), (own) => {
-    const goal = own[0]!;
+    const goal =
+      own.find(({ points: [where] }) => leavesWork({ fault, ...where }, baseline)) ?? own[0]!;
     return { ...goal, points: [{ ...goal.points[0], ...fields }], isRepeat: true };
   });
 }
@@ -114,4 +118,13 @@ function canOthersTakeOver(point: FaultPoint, { services, streams }: Baseline): 
   if (struck === undefined || struck.subscription === HTTP) return false;
   const alike = inputsIn(service!.steps).filter((step) => sourceKey(step) === sourceKey(struck));
   return new Set(alike.map((step) => step.service)).size > 1;
+}
+
+/** The message of a signal is chosen by its time, and may be the last one of its source. */
+function leavesWork(point: FaultPoint, { services, streams }: Baseline): boolean {
+  const service = services.find(({ name }) => name === point.service);
+  const struck = service && inputAt(point, service, streams);
+  if (struck === undefined) return true;
+  const last = inputsIn(service!.steps).findLast((step) => sourceKey(step) === sourceKey(struck));
+  return last?.label !== struck.label;
 }
