@@ -5,14 +5,11 @@ import type { StreamState } from '../core/stream/types.js';
 import type { Disturbances } from './disturbances.js';
 import type { Published, Refused } from './ledger.js';
 import type { Copy } from './losses.js';
-import { EXPECTED_REVISION, isInBatch, type Publisher } from './publisher.js';
+import { ANSWER_WITHIN_MS, EXPECTED_REVISION, isInBatch, type Publisher } from './publisher.js';
 import type { Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
-
-/** A client gives up a publish after this time. */
-const AWAITED_MS = 5_000;
 
 export function storedRefusals(refused: readonly Refused[], seqOf: Seen['seqOf']): Obstacle[] {
   const stored = refused.flatMap(({ message, response }) => {
@@ -117,8 +114,8 @@ export function misnumbered(
 }
 
 /**
- * The messages without an acknowledgement that lie behind one which was sent when they could no longer be on
- * their way. With one message for each subject, such a message replaces a newer value.
+ * Finds unacknowledged messages that were stored after much newer ones. In a stream that keeps one message
+ * for each subject, they replace newer values.
  *
  * @param found  by one reading, so that no sequence has two messages
  */
@@ -136,7 +133,7 @@ export function storedLate(
   let latestMs = -Infinity;
   for (const { message, seq } of placed.sort((one, other) => one.seq - other.seq)) {
     if (message.seq !== null) latestMs = Math.max(latestMs, message.sentMs);
-    else if (latestMs > passedUntilMs(message.sentMs + AWAITED_MS)) late.push(seq);
+    else if (latestMs > passedUntilMs(message.sentMs + ANSWER_WITHIN_MS)) late.push(seq);
   }
   return proven('shifted', 'order', late, (seq, amount) => {
     const what = `${counted(amount, 'unacknowledged message')} behind much later ones`;

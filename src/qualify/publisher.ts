@@ -24,7 +24,7 @@ import {
 } from './ledger.js';
 import type { Load } from './plan.js';
 
-const ANSWER_WITHIN_MS = 5_000;
+export const ANSWER_WITHIN_MS = 5_000;
 const TICK_MIN_MS = 20;
 /** While this many messages wait for a response on a connection, it gets no new ones. */
 const PENDING_MAX = 256;

@@ -13,7 +13,7 @@ import { matches } from '../../verify/selection.js';
 import { INPUTS, type TimedStep, type Traffic } from './proxy/traffic.js';
 
 /** A key, whose old value each write replaces. */
-const KEY_PREFIX = '$KV.';
+export const KEY_PREFIX = '$KV.';
 /** A word for a sign of life. */
 const STATUS_SUBJECT =
   /heart.?beat|keep.?alive|(^|[^a-z])(status|health|alive|ping|hb|lease|presence|metrics|stats)/i;

@@ -5,7 +5,7 @@ import { objectOf, type Json } from '../../../base/json.js';
 import { isSeq } from '../../../base/seq.js';
 import { headerPairs } from '../../../nats/jetstream/batches.js';
 import { timestamp } from '../clock.js';
-import { isNamedHeartbeat } from '../heartbeats.js';
+import { isNamedHeartbeat, KEY_PREFIX } from '../heartbeats.js';
 import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
 import { digestOf, fingerprintOf } from './digest.js';
@@ -487,7 +487,7 @@ export class ClientObserver implements ConnectionObserver {
     // A timer may send a core message or renew a lease in a bucket, while the work still waits for a time-out.
     const { kind, subject } = step;
     const mayBeTimer = (): boolean =>
-      subject.startsWith('$KV.') || isNamedHeartbeat(subject, this.#traffic.heartbeats, true);
+      subject.startsWith(KEY_PREFIX) || isNamedHeartbeat(subject, this.#traffic.heartbeats, true);
     const isOutput = kind === 'ack' || (kind === 'publishAck' && !mayBeTimer());
     if (isOpen && isOutput) this.#process.onOutput();
     return this.#service === null ? isOpen : this.#traffic.pass(this.#named(step), isOpen);

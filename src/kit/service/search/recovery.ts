@@ -1,8 +1,8 @@
 /**
  * Watches whether services work again after a fault. Work is a message that arrived after the fault
  * and was finished, so neither a prefetch nor a heartbeat counts. Where nothing is ever finished,
- * as in a watch, the arrival and a publish have to do. For a service that only publishes, its publishes do,
- * and one that a stream stores anew counts before a repeat or a refused one.
+ * as in a watch, the arrival and a publish have to do. For a service that only publishes, its publishes do:
+ * the first new message that a stream stores, or else the first publish.
  */
 import { getOrInsert, groupBy, maxOf, minOf, setBounded } from '../../../base/collections.js';
 import { INPUTS, inputsIn, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
