@@ -7,13 +7,11 @@ import { randomUUID } from 'node:crypto';
 import { getOrInsert, maxOf, minOf, sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
-import { plain } from '../../base/one-line.js';
-import { counted, grouped, listed } from '../../base/text.js';
+import { counted, grouped } from '../../base/text.js';
 import { passes, poll } from '../../io/waits.js';
 import { API_ERROR } from '../../nats/assumptions.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
-import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
@@ -25,7 +23,8 @@ import {
   WAIT_NS_MAX,
   type ConsumerPlan,
 } from './consumer-config.js';
-import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer-changes.js';
+import { drawConsumerChanges } from './consumer-changes.js';
+import { ConsumerReplicas, stateOf } from './consumer-replicas.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { LongPull, type Probe } from './long-pull.js';
 import { Passes } from './passes.js';
@@ -87,6 +86,7 @@ export class TestedConsumer implements Client, Changeable {
   readonly #plan: ConsumerPlan;
   readonly #context: Context;
   readonly #title: string;
+  readonly #group: ConsumerReplicas;
   readonly #deliveries: Deliveries;
   readonly #passes = new Passes();
   /** By reading: the result of `newestMsOf`. */
@@ -110,6 +110,7 @@ export class TestedConsumer implements Client, Changeable {
     this.#plan = plan;
     this.#context = context;
     this.#title = `its consumer ${name}`;
+    this.#group = new ConsumerReplicas(name, this.#title, context);
   }
 
   get untested(): string[] {
@@ -488,10 +489,17 @@ export class TestedConsumer implements Client, Changeable {
     const [waiting, unacked] = workOf(info);
     // Its count of waiting messages may be wrong.
     const isIdle = unacked === 0 && (waiting === 0 || this.#owedOf(held).length === 0);
-    const behind = await this.#behind(info);
+    const behind = await this.#group.behind(info);
+    // A leader drops a message that is removed or used up, and does not tell its followers.
+    const mayDrop = this.#context.mayLackMessages() || this.#limitsDeliveries;
+    const unknownTo = (state: ReplicaState): number =>
+      this.#deliveries.unknownTo(state, mayDrop, stateOf(info));
     const states =
-      behind === null && isIdle ? [await this.#forgetful(stateOf(info)), await this.#ahead()] : [];
-    return [behind, ...states, await this.#outdated()].filter((each) => each !== null);
+      behind === null && isIdle
+        ? [await this.#group.forgetful(unknownTo), await this.#group.ahead()]
+        : [];
+    const outdated = await this.#group.outdated(this.sent, this.answer, this.#changes);
+    return [behind, ...states, outdated].filter((each) => each !== null);
   }
 
   /** Null: it has no work left. */
@@ -531,80 +539,8 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   /** The servers of its stream that do not have it. Errors: timeout. */
-  async absentFrom(): Promise<string[]> {
-    const { inventory, stream } = this.#context;
-    const copies = await inventory.copiesOf(stream, this.name);
-    return [...(await inventory.copiesOf(stream)).keys()].filter((server) => !copies.has(server));
-  }
-
-  async #behind(info: Json): Promise<Obstacle | null> {
-    // A server that has forgotten a consumer still lists its files for a while.
-    const silent = placementOf(info).followers.filter(({ isCurrent }) => !isCurrent);
-    const absent = [
-      ...new Set([...silent.map(({ server }) => server), ...(await this.absentFrom())]),
-    ];
-    if (absent.length === 0) return null;
-    const text = `${this.#title} is missing or behind on ${listed(absent)}`;
-    return { symptom: 'behind', amount: absent.length, parts: ['copies'], text };
-  }
-
-  async #forgetful(leader: Position): Promise<Obstacle | null> {
-    const { inventory, mayLackMessages } = this.#context;
-    if (!inventory.hasFollowerStates) return null;
-    // A leader drops a message that is removed or used up, and does not tell its followers.
-    const mayDrop = mayLackMessages() || this.#limitsDeliveries;
-    return await this.#astray('acknowledgements', 'lacks confirmed acknowledgements', (state) =>
-      this.#deliveries.unknownTo(state, mayDrop, leader),
-    );
-  }
-
-  /** As the leader, such a replica would skip the next messages. */
-  async #ahead(): Promise<Obstacle | null> {
-    const { inventory, stream } = this.#context;
-    const copies = [...(await inventory.infosOf(stream, null)).values()];
-    const last = maxOf(copies.map((copy) => numberOf(objectOf(copy['state'])['last_seq'])));
-    const what = 'is beyond the last message of its stream';
-    return await this.#astray(
-      'position',
-      what,
-      ({ lastSeq, floorSeq }) => Math.max(lastSeq, floorSeq) - last,
-    );
-  }
-
-  /** The replicas whose state is wrong. @param errorOf  by how many messages */
-  async #astray(
-    part: string,
-    what: string,
-    errorOf: (state: Position) => number,
-  ): Promise<Obstacle | null> {
-    const { inventory, stream } = this.#context;
-    const wrong = [...(await inventory.infosOf(stream, this.name))]
-      .map(([server, info]) => ({ server, error: errorOf(stateOf(info)) }))
-      .filter(({ error }) => error > 0);
-    if (wrong.length === 0) return null;
-    const text = `${this.#title} ${what} on ${listed(wrong.map(({ server }) => server))}`;
-    const amounts = { [part]: sumOf(wrong, ({ error }) => error) };
-    return { symptom: 'behind', amount: wrong.length, parts: [part], amounts, text };
-  }
-
-  async #outdated(): Promise<Obstacle | null> {
-    const { inventory, stream } = this.#context;
-    const wanted = wantedSettings(this.sent, this.answer);
-    const copies = [...(await inventory.copiesOf(stream, this.name))];
-    // An unanswered update holds on all replicas or on none.
-    const [wrong = []] = this.#changes
-      .map((changes) =>
-        copies.flatMap(([server, config]) => {
-          const keys = changedSettings(config, { ...wanted, ...changes }, this.sent);
-          return keys.length === 0 ? [] : { server, keys };
-        }),
-      )
-      .sort((one, other) => keyCount(one) - keyCount(other));
-    if (wrong.length === 0) return null;
-    const extent = countedParts(wrong.flatMap(({ keys }) => keys.map(plain)));
-    const where = listed(wrong.map(({ server }) => server));
-    const text = `${this.#title} has other settings on ${where}: ${listed(extent.parts)}`;
-    return { symptom: 'outdated', amount: wrong.length, ...extent, text };
+  absentFrom(): Promise<string[]> {
+    return this.#group.absentFrom();
   }
 
   #failure(error: unknown): Obstacle {
@@ -625,24 +561,6 @@ export class TestedConsumer implements Client, Changeable {
   }
 }
 
-function keyCount(replicas: readonly { readonly keys: readonly string[] }[]): number {
-  return sumOf(replicas, ({ keys }) => keys.length);
-}
-
 function workOf(info: Json): [waiting: number, unacknowledged: number] {
   return [numberOf(info['num_pending']), numberOf(info['num_ack_pending'])];
-}
-
-interface Position extends ReplicaState {
-  readonly floorSeq: number;
-}
-
-function stateOf(info: Json): Position {
-  const delivered = objectOf(info['delivered']);
-  return {
-    lastSeq: numberOf(delivered['stream_seq']),
-    floorSeq: numberOf(objectOf(info['ack_floor'])['stream_seq']),
-    lastDeliverySeq: numberOf(delivered['consumer_seq']),
-    unacknowledged: numberOf(info['num_ack_pending']),
-  };
 }
