@@ -3,13 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { Disturbances } from './disturbances.js';
-import { idHeaderOf, type Found, type Published } from './ledger.js';
+import { idHeaderOf, TTL_HEADER, type Found, type Published } from './ledger.js';
 import { CLOCK_SLACK_MS } from './limits.js';
 import { proven, type Obstacle } from './symptoms.js';
 
 const NS_PER_MS = 1_000_000n;
-/** Servers add, rewrite or remove their own headers, except for these two. */
-const OF_SERVERS = /^Nats-(?!Msg-Id$|Rollup$)/;
+/** Servers add, rewrite or remove their own headers, except for these. */
+const OF_SERVERS = /^Nats-(?!Msg-Id$|Rollup$|TTL$)/;
 
 /** The sequence under which a message was read, and the replicas that are known to have altered it. */
 interface Altered {
@@ -27,18 +27,22 @@ export class Alterations {
   readonly #keepsOriginals: boolean;
   readonly #faults: Pick<Disturbances, 'overMs'>;
   readonly #origin: Alterations | null;
+  readonly #markerLivesMs: () => readonly number[];
   /** Each message as it was first read. With sources: each sequence, after the faults. */
   readonly #firsts = new Map<Published | number, Pick<Found, 'seq' | 'timestamp'>>();
 
   /**
    * @param keepsOriginals  false: it has sources, and gives their messages new sequences and times
    * @param origin  of a mirror. Its times are the right ones, whichever stream is read first.
+   * @param markerLivesMs  a server raises a shorter time to live to one of these
    */
   constructor(
     keepsOriginals: boolean,
     faults: Pick<Disturbances, 'overMs'>,
     origin: Alterations | null = null,
+    markerLivesMs: () => readonly number[] = () => [],
   ) {
+    this.#markerLivesMs = markerLivesMs;
     this.#origin = keepsOriginals ? origin : null;
     this.#faults = faults;
     this.#keepsOriginals = keepsOriginals;
@@ -85,7 +89,19 @@ export class Alterations {
     if (!isInTime || this.#firstTimestamp(message, seq, timestamp) !== timestamp)
       addTo(this.#altered.timestamps);
     const sent = Object.entries({ ...message.headers, ...idHeaderOf(message) });
-    if (!isDeepStrictEqual(linesOf(headers), linesOf(sent))) addTo(this.#altered.headers);
+    const read = headers.map(([name, value]): [string, string] => [
+      name,
+      name === TTL_HEADER ? this.#ttlAsSent(value, message) : value,
+    ]);
+    if (!isDeepStrictEqual(linesOf(read), linesOf(sent))) addTo(this.#altered.headers);
+  }
+
+  /** The text that was sent, if a server may store this one for it. */
+  #ttlAsSent(read: string, { headers }: Published): string {
+    const sent = headers?.[TTL_HEADER] ?? read;
+    const [readMs, sentMs] = [millisecondsOf(read), millisecondsOf(sent)];
+    const allowed = [0, ...this.#markerLivesMs()].map((ms) => Math.max(ms, sentMs));
+    return allowed.includes(readMs) && readMs > 0 ? sent : read;
   }
 
   #firstTimestamp(message: Published, seq: number, timestamp: bigint): bigint {
@@ -108,6 +124,11 @@ export class Alterations {
       .filter(([message, { timestamp }]) => timestamp !== (this.#originalOf(message) ?? timestamp))
       .map(([message, { seq }]) => [message, { seq, servers: new Set() }]);
   }
+}
+
+/** Of whole seconds, with or without their unit. 0: it is another text. */
+function millisecondsOf(ttl: string): number {
+  return 1_000 * Number(/^(\d+)s?$/.exec(ttl)?.[1] ?? 0);
 }
 
 function linesOf(headers: Found['headers']): string[] {

@@ -1,7 +1,9 @@
 /** Runs scenarios again and again on given servers, and collects the results of each setup. */
+import { pushAll } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import type { ServerSetup } from '../testbed/testbed.js';
 import { Admission, type Clusters } from './admission.js';
+import type { Created } from './defaults.js';
 import { findingsOf, type Finding } from './findings.js';
 import type { StreamsPlan } from './plan.js';
 import { gapOf, runStreams, type StreamsRun } from './run.js';
@@ -23,6 +25,8 @@ export interface Cell extends Pick<RunOptions, 'compared'> {
   readonly setup: ServerSetup;
   /** In the order of their seeds. */
   readonly runs: CellRun[];
+  /** What its servers created in them, before any upgrade. */
+  readonly created: Created[];
   /** The HTML report of its first failed run; null: there is none. */
   report: string | null;
   /** The error with which its servers refused the scenario; null: they did not. */
@@ -38,7 +42,7 @@ export interface Planned {
 }
 
 export function emptyCell(setup: ServerSetup): Cell {
-  return { setup, runs: [], report: null, refusal: null };
+  return { setup, runs: [], created: [], report: null, refusal: null };
 }
 
 export class CellRunner {
@@ -73,6 +77,7 @@ export class CellRunner {
       return { seed, findings: [], gap, decided: [], untested: new Map() };
     }
     const { summary, untested } = run;
+    pushAll(cell.created, run.created);
     const findings = findingsOf(summary);
     if (findings.length > 0) cell.report ??= onFailure(run);
     const isOpen = summary.verdict !== 'held' && findings.length === 0;

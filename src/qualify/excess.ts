@@ -3,7 +3,7 @@ import { maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { isInMemory, limitOf, refusingLimits } from './config.js';
-import { bytesOf, type Published } from './ledger.js';
+import { bytesOf, TTL_HEADER, type Published } from './ledger.js';
 import {
   appliedFromMs,
   configsIn,
@@ -89,7 +89,7 @@ export function heldSince(
   const last = from < 0 ? 0 : minOf(seen.slice(from).map((each) => each.last));
   // A message with a time to live has a check of its own.
   return [...held].flatMap(([seq, each]) =>
-    seq <= last && each && each.headers?.['Nats-TTL'] === undefined ? seq : [],
+    seq <= last && each && each.headers?.[TTL_HEADER] === undefined ? seq : [],
   );
 }
 
@@ -192,7 +192,7 @@ function mayHaveExpired(
   { acknowledgedMs = Infinity }: Published,
   periods: readonly LimitPeriod[],
 ): boolean {
-  const seconds = headers?.['Nats-TTL'];
+  const seconds = headers?.[TTL_HEADER];
   if (seconds !== undefined) return sentMs + 1_000 * parseInt(seconds) <= acknowledgedMs;
   return periods.some(
     (period) =>

@@ -9,6 +9,7 @@ export const SIZE_MIN = 16;
 /** Room for a header as well. */
 export const HEADER_FROM_SIZE = 64;
 export const ID_HEADER = 'Lockstep-Id';
+export const TTL_HEADER = 'Nats-TTL';
 /** A server raises a time to live to that of its delete markers. Upstream: stream.go, JSMessageTTL. */
 const LONGER_TTL_BYTES = 10;
 const ADDED_BY_READINGS = /^Nats-(?!Msg-Id$|Rollup$|Stream-Source$)/;
@@ -99,7 +100,7 @@ export function headerBytesOf(
   headers: Readonly<Record<string, string>>,
 ): number {
   const all = Object.entries({ ...headers, [ID_HEADER]: String(id) });
-  return encodedSizeOf(all) + HEADER_LENGTH_BYTES + ('Nats-TTL' in headers ? LONGER_TTL_BYTES : 0);
+  return encodedSizeOf(all) + HEADER_LENGTH_BYTES + (TTL_HEADER in headers ? LONGER_TTL_BYTES : 0);
 }
 
 function encodedSizeOf(headers: Found['headers']): number {

@@ -7,6 +7,7 @@ import { isAtLeast } from '../nats/version.js';
 import { decide, examined } from '../run/decide.js';
 import type { TimedEvent } from '../run/events.js';
 import type { Verdict } from '../run/types.js';
+import type { Created } from './defaults.js';
 import type { FaultOutcome } from './faults.js';
 import { followersReport } from './inventory.js';
 import { UNJUDGED, type StreamResult } from './stream-result.js';
@@ -40,6 +41,7 @@ export interface StreamsRun {
   readonly plan: StreamsPlan;
   readonly summary: StreamsSummary;
   readonly untested: Untested;
+  readonly created: readonly Created[];
   /** The logs, configurations and stacks of the servers, by name. Empty if the run passed. */
   readonly serverFiles: ReadonlyMap<string, string>;
   /** In order, in milliseconds since the servers were ready. */
@@ -94,6 +96,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     plan,
     summary,
     untested,
+    created: runner.created,
     events,
     endMs: runner.events.nowMs,
     serverFiles: verdict === 'held' ? new Map() : serverFiles,

@@ -16,6 +16,7 @@ import { missesOf, withCoverage } from './coverage.js';
 import { Backlog, keepsBacklog } from './backlog.js';
 import { Blocks } from './blocks.js';
 import { untestedInCalms } from './calms.js';
+import type { Created } from './defaults.js';
 import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
@@ -69,6 +70,7 @@ export class Runner {
   readonly hasFollowerStates: boolean;
   /** By stream: what the run itself has found to be untested. */
   readonly topics = new Map<string, readonly string[]>();
+  readonly created: Created[] = [];
   blocks: Readonly<Record<string, number>> = {};
   faults: readonly FaultOutcome[] = [];
   streams: readonly StreamResult[] = [];
@@ -267,6 +269,7 @@ export class Runner {
       if (keepsBacklog(plan, updatesOf(this.#plan, stream.name), seed))
         stream.backlog = new Backlog(stream);
       else if (isQueue(plan.config)) stream.untested.push(BACKLOG);
+      pushAll(this.created, stream.created);
       streams.set(stream.name, stream);
       this.topics.set(stream.name, stream.untested);
     }

@@ -232,7 +232,11 @@ export class StreamJudge {
           (each) => each.symptom !== null && each.consumer === name,
         ),
     );
-    pushAll(this.#obstacles, await this.#recovery.wake(sound));
+    const missed = await this.#recovery.wake(sound);
+    pushAll(this.#obstacles, missed);
+    // Under a tight limit, the messages for one would replace those for another.
+    for (const consumer of missed.length > 0 ? [] : sound)
+      await consumer.reachLimits(this.#options.signal);
   }
 
   async #untilOnlyBacklog(): Promise<void> {

@@ -28,6 +28,7 @@ import {
   selectionOf,
 } from './config.js';
 import type { StreamConfig } from './config.js';
+import type { Created } from './defaults.js';
 import { forgettingRules } from './forgetting.js';
 import {
   bytesAsRead,
@@ -35,6 +36,7 @@ import {
   MARKER_HEADER,
   sizeAsRead,
   SOURCE_HEADER,
+  TTL_HEADER,
   type Found,
   type Identify,
   type Published,
@@ -129,6 +131,8 @@ export class TestedStream {
   backlog: Backlog | null = null;
   /** Set once the servers have rejected an update that changes nothing. */
   selfRejection: Obstacle | null = null;
+  /** It and its consumers. */
+  readonly created: Created[] = [];
   /** The delete markers that were read, by sequence. */
   readonly markers = new Map<number, Marker>();
   readonly #mayForget: PlaceRules['mayForget'];
@@ -157,6 +161,7 @@ export class TestedStream {
       !hasSources(config),
       shared.disturbances,
       origin?.alterations,
+      () => markerLivesMs(this.periods(Infinity), null),
     );
     this.#admin = admin;
     const { mayForget, mayForgetAck } = forgettingRules(this, shared.disturbances);
@@ -233,7 +238,7 @@ export class TestedStream {
     );
     const dueMs = Date.now() + CLOCK_SLACK_MS - minOf(agesMs);
     const mayExpire = ({ sentMs, headers }: Published): boolean =>
-      sentMs <= dueMs || headers?.['Nats-TTL'] !== undefined;
+      sentMs <= dueMs || headers?.[TTL_HEADER] !== undefined;
     return all.some(({ markers, ledger }) => markers.size > 0 || ledger.messages.some(mayExpire));
   }
 
@@ -425,9 +430,19 @@ export class TestedStream {
     for (const consumer of this.consumers) await consumer.create().catch(refuse(consumer));
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
     this.#confirm(this.config, objectOf(config));
-    for (const consumer of this.consumers)
+    this.#noteCreated(objectOf(config));
+    for (const consumer of this.consumers) {
       this.#checkKnown(consumer.sent, consumer.answer, consumer);
+      this.#noteCreated(consumer.answer, consumer);
+    }
     if (retentionOf(this.config) === 'interest') await this.#untilInterested();
+  }
+
+  /** The defaults of a consumer depend on its stream, and those of a copy on its origins. */
+  #noteCreated(answer: Json, consumer?: TestedConsumer): void {
+    const configs = [this, ...this.origins].map(({ config }) => config);
+    const request = JSON.stringify([configs, consumer?.planned]);
+    this.created.push({ stream: this.name, consumer: consumer?.name ?? null, request, answer });
   }
 
   /** A replica does not store what comes before it has heard of a consumer. Errors: timeout. */

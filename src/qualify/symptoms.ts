@@ -10,6 +10,7 @@ export const VERDICTS = {
   vanished: 'violated',
   skipped: 'violated',
   redelivered: 'violated',
+  exceeded: 'violated',
   overwritten: 'violated',
   misreported: 'violated',
   torn: 'violated',

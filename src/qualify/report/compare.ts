@@ -6,6 +6,7 @@ import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.
 import { untestedLines } from '../../report/untested.js';
 import type { Cell } from '../cells.js';
 import { AGAINST, assessRow, outcomeOf, pairsOf, type Row, type RowResult } from '../compare.js';
+import { changedDefaults, defaultLines, type ChangedDefault, type Created } from '../defaults.js';
 import { hasIncident, type SteadyIncident } from '../incidents.js';
 import {
   INCIDENTS,
@@ -55,6 +56,7 @@ export interface Comparison extends NotTested {
   readonly maxRuns: number;
   readonly seed: number;
   readonly rows: readonly RowSummary[];
+  readonly changedDefaults: readonly ChangedDefault[];
   readonly elapsedMs: number;
 }
 
@@ -113,7 +115,17 @@ export function comparisonOf(
     .filter(({ cells }) => cells.at(-1)!.symptoms.includes('crashed'))
     .map(({ name }) => `a further crash in ${name} (one that both versions have can hide it)`);
   const notTested = notTestedOf(untested, [...hidden, ...skipped]);
-  return { schema: 1, result, ...about, rows: summaries, ...notTested };
+  const changes = changedDefaults(createdBy(rows, 0), createdBy(rows, 1));
+  return { schema: 1, result, ...about, rows: summaries, changedDefaults: changes, ...notTested };
+}
+
+/** @param version  0: the old one; 1: the new one */
+function createdBy(rows: readonly Row[], version: 0 | 1): Created[] {
+  return rows
+    .flatMap(({ cells }) => cells)
+    .flatMap(({ setup, compared, created }) =>
+      setup.binary === compared?.[version] ? created : [],
+    );
 }
 
 /** The symptoms that one cell has more often than the other, with a further seed, or with a larger sum of amounts. */
@@ -178,6 +190,7 @@ export function renderComparison(
     ...table([headingsOf(comparison), ...cells]),
     '',
     ...reasonLines(rows),
+    ...defaultLines(comparison.changedDefaults),
     seedsText(comparison),
     ...(report === null ? [] : [`report: ${report}`]),
     ...(result === 'no worse' ? untestedLines(comparison.notTested) : []),
@@ -216,7 +229,11 @@ export function comparisonJunit(comparison: Comparison): string {
     return junitCase(name, result === 'undecided' || AGAINST.includes(result) ? problem : null);
   });
   const name = `lockstep nats compare: ${old} and ${next}`;
-  const output = [seedsText(comparison), ...untestedLines(notTested)];
+  const output = [
+    ...defaultLines(comparison.changedDefaults),
+    seedsText(comparison),
+    ...untestedLines(notTested),
+  ];
   return renderJunit({ name, cases, seconds: elapsedMs / 1_000, output });
 }
 

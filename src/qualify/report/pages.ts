@@ -7,6 +7,7 @@ import type { IndexCell, IndexData } from '../../report/html/index-types.js';
 import { untestedLines } from '../../report/untested.js';
 import type { TimedEvent } from '../../run/events.js';
 import type { Reason } from '../../run/types.js';
+import { defaultLines } from '../defaults.js';
 import { labelOf } from '../findings.js';
 import type { StreamsRun } from '../run.js';
 import {
@@ -60,7 +61,12 @@ export function comparisonPage(comparison: Comparison): IndexData {
         duration(elapsedMs, 0),
         ownVersion(),
       ],
-      notes: [...reasonLines(rows), ...configNote(config), ...untestedLines(comparison.notTested)],
+      notes: [
+        ...reasonLines(rows),
+        ...defaultLines(comparison.changedDefaults),
+        ...configNote(config),
+        ...untestedLines(comparison.notTested),
+      ],
       head: headingsOf(comparison),
       rows: rows.map((row) => [{ text: row.result }, { text: row.name }, ...cellsOf(row)]),
     },

@@ -16,7 +16,8 @@ import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, SIZE_MIN, type Published } from '../ledger.js';
-import { countedParts, shareOf, THOUSANDTHS, type Obstacle } from '../symptoms.js';
+import { CLOCK_SLACK_MS } from '../limits.js';
+import { countedParts, proven, shareOf, THOUSANDTHS, type Obstacle } from '../symptoms.js';
 import {
   DELIVERIES_UNREACHED,
   selects,
@@ -27,8 +28,11 @@ import { drawConsumerChanges } from './consumer-changes.js';
 import { ConsumerReplicas, stateOf } from './consumer-replicas.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { LongPull, type Probe } from './long-pull.js';
+import { skippedMarkers } from './marker-skips.js';
 import { Passes } from './passes.js';
+import { PendingLimit } from './pending-limit.js';
 import { FOR_THE_DELIVERY, probesOf, subjectsFor, type Probing } from './probes.js';
+import { RedeliveryLimits, type Cause } from './redelivery-limits.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
@@ -42,6 +46,7 @@ const DROPPED_MIN = { gaps: 4, deliveries: 10 };
 /** With a shorter wait, a redelivery can replace a delivery that a busy group has yet to commit. */
 const STEADY_WAIT_NS = 1e9;
 export const WAITING_PULL = 'a waiting pull of the consumer ';
+export const CONSUMER_KEY = "the consumers' ";
 
 export interface ConsumerResult {
   readonly name: string;
@@ -55,8 +60,6 @@ export interface ConsumerResult {
   /** Messages that the worker never acknowledged. In a pass, they were removed or used up. */
   readonly missed: number;
 }
-
-type Cause = 'the ack wait' | 'a nak';
 
 const MISTAKES: readonly Cause[] = ['the ack wait', 'a nak'];
 
@@ -89,6 +92,8 @@ export class TestedConsumer implements Client, Changeable {
   readonly #group: ConsumerReplicas;
   readonly #deliveries: Deliveries;
   readonly #passes = new Passes();
+  readonly #redeliveryLimits: RedeliveryLimits;
+  readonly #pendingLimit = new PendingLimit();
   /** By reading: the result of `newestMsOf`. */
   readonly #newestMs = new Map<Seen['held'], number>();
   /** Null: nobody pulls, or it takes no such pull. */
@@ -107,14 +112,25 @@ export class TestedConsumer implements Client, Changeable {
       !hasSources(context.configs()[0]!),
       config['flow_control'] === true,
     );
+    this.#redeliveryLimits = new RedeliveryLimits(limitOf(config, 'max_deliver'));
     this.#plan = plan;
     this.#context = context;
     this.#title = `its consumer ${name}`;
     this.#group = new ConsumerReplicas(name, this.#title, context);
   }
 
+  /** Its configuration, as it is in every run. */
+  get planned(): Json {
+    return this.#plan.config;
+  }
+
   get untested(): string[] {
-    return this.#longPull?.hasSkipped === true ? [`${WAITING_PULL}${this.name}`] : [];
+    const isPendingSet = limitOf(this.sent, 'max_ack_pending') < Infinity;
+    return [
+      this.#longPull?.hasSkipped === true && `${WAITING_PULL}${this.name}`,
+      this.#limitsDeliveries && !this.#redeliveryLimits.isReached && `${CONSUMER_KEY}max_deliver`,
+      isPendingSet && !this.#pendingLimit.isReached && `${CONSUMER_KEY}max_ack_pending`,
+    ].filter((topic) => topic !== false);
   }
 
   get confirmed(): number {
@@ -149,7 +165,8 @@ export class TestedConsumer implements Client, Changeable {
       (message) =>
         (message.seq !== null || message.wasRead === true) &&
         message.sentMs < newest.sentMs &&
-        this.#isOpen(message),
+        this.#isOpen(message) &&
+        !this.#redeliveryLimits.isGivenUp(message),
     );
     const { name } = this;
     return { name, delivered, redelivered: total - delivered, confirmed, repeated, missed };
@@ -213,6 +230,37 @@ export class TestedConsumer implements Client, Changeable {
     };
   }
 
+  /** Brings it to the limits that the scenario or an update has set. The next audit reports an excess. */
+  async reachLimits(signal: AbortSignal): Promise<void> {
+    const { admin, stream, publisher, configs, mayLackMessages } = this.#context;
+    const subjects = subjectsFor(this.#context, (message) => this.selects(message));
+    const limit = maxOf(
+      this.#changes.map((each) => limitOf({ ...this.sent, ...each }, 'max_ack_pending')),
+    );
+    if (subjects.length === 0 || (limit === Infinity && !this.#limitsDeliveries)) return;
+    const publish = (nth = 0): Promise<Published> =>
+      publisher.publish(subjects[nth % subjects.length]!, SIZE_MIN);
+    const isStored = async ({ seq }: Published): Promise<boolean> =>
+      seq !== null &&
+      (!mayLackMessages() || (await admin.messageAt(stream, seq).catch(() => null)) !== null);
+    const pendingMs = minOf([
+      this.#limitsDeliveries ? this.#shortestWaitNs / 1e6 : Infinity,
+      ...configs().map((each) => limitOf(each, 'max_age') / 1e6 - CLOCK_SLACK_MS),
+    ]);
+    const due = this.#dueMistakes.splice(0);
+    await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
+    await this.#pendingLimit.reach({ limit, pendingMs, publish, isStored });
+    await this.#redeliveryLimits.reach(publish, isStored);
+    this.#dueMistakes = due;
+  }
+
+  /** Before a redelivery, under the settings that it may have. */
+  get #shortestWaitNs(): number {
+    const configs = [this.answer, ...this.#changes];
+    const waits = configs.flatMap((each) => [each['ack_wait'] ?? [], each['backoff'] ?? []].flat());
+    return minOf(waits.map((ns) => numberOf(ns)));
+  }
+
   #probes(probing: Probing): Probe[] {
     const ignoreNext = (): (() => boolean) => {
       const all = this.redeliveries['the ack wait'];
@@ -246,7 +294,13 @@ export class TestedConsumer implements Client, Changeable {
     const sinceMs = this.#deliveries.deliveredMs(message) || message.sentMs;
     this.#passes.noteAttempt(delivery.seq, delivery.attempt ?? 1, sinceMs);
     const isFirst = this.#deliveries.add(message, delivery, Date.now());
-    const mistake = this.#mistakeWith(message, isFirst);
+    const ofLimit = this.#redeliveryLimits.note(message, delivery, isFirst);
+    const ack = (): void => {
+      const confirm = this.#deliveries.ack(message, Date.now());
+      void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
+    };
+    if (this.#pendingLimit.delays(message, isFirst, ack)) return;
+    const mistake = ofLimit ?? this.#mistakeWith(message, isFirst);
     const note = (cause: Cause, hasFailed: boolean): void => {
       // A backlog that keeps coming must not hide a stall of all other messages.
       if (!this.#withheld().includes(message))
@@ -254,14 +308,19 @@ export class TestedConsumer implements Client, Changeable {
     };
     if (!isFirst) note(this.#refused.delete(message) ? 'a nak' : 'the ack wait', false);
     if (mistake !== undefined && this.#left(message) > 0) note(mistake, true);
-    if (mistake === 'the ack wait')
-      return void (this.#ignoredUntilMs = Date.now() + WAIT_NS_MAX / 1e6);
+    if (mistake === undefined) return ack();
     if (mistake === 'a nak') {
       this.#refused.add(message);
       return delivery.nak();
     }
-    const confirm = this.#deliveries.ack(message, Date.now());
-    void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
+    this.#ignoredUntilMs = Date.now() + WAIT_NS_MAX / 1e6;
+    if (isFirst && this.#isAfterFaults(message))
+      this.#redeliveryLimits.noteIgnored(message, delivery, this.#shortestWaitNs / 1e6);
+  }
+
+  #isAfterFaults({ sentMs }: Published): boolean {
+    const { overMs } = this.#context.disturbances;
+    return overMs > 0 && sentMs > overMs;
   }
 
   /** From now on its worker ignores these messages, as far as that holds up no others. */
@@ -312,6 +371,7 @@ export class TestedConsumer implements Client, Changeable {
       .catch((error: unknown) => [this.#failure(error)]);
     const owed = [
       ...this.#passedOver(seen),
+      ...this.#skippedMarkers(seen),
       ...this.#dropped(),
       ...open.filter((each) => each !== null),
     ];
@@ -327,7 +387,11 @@ export class TestedConsumer implements Client, Changeable {
     const mayCopyAgain = refetchRule();
     const { isUpset, isHeld, passedUntilMs, overMs } = disturbances;
     const excuses = { mayForget, mayCopyAgain, isUpset, isHeld, passedUntilMs, overMs };
-    const wrong = this.#deliveries.audit(this.#title, excuses, seen);
+    const wrong = [
+      ...this.#deliveries.audit(this.#title, excuses, seen),
+      ...this.#redeliveryLimits.obstacles(this.#title),
+      ...this.#pendingLimit.obstacles(this.#title),
+    ];
     return wrong.map((each) => ({ ...each, consumer: this.name }));
   }
 
@@ -365,15 +429,21 @@ export class TestedConsumer implements Client, Changeable {
     return [this.#skipped(missed, text)];
   }
 
+  #skippedMarkers({ markers }: Seen): Obstacle[] {
+    const own = new Map([...markers].filter(([, { subject }]) => selects(this.#plan, subject)));
+    const skipped = skippedMarkers(this.#context, own, this.#passes.jumps);
+    return proven('skipped', 'delete markers', skipped, (seq, amount) => {
+      const what = `${counted(amount, 'delete marker')} that its stream then held`;
+      return `${this.#title} went on without ${what}, from ${grouped(seq)}`;
+    });
+  }
+
   /** Redeliveries make up for them, but each has cost an ack wait, and one of `max_deliver`. */
   #dropped(): Obstacle[] {
     const { isUpset, overMs } = this.#context.disturbances;
-    const waitsNs = [this.answer['ack_wait'], this.answer['backoff'] ?? []]
-      .flat()
-      .map((ns) => numberOf(ns));
     const isCalm = (fromMs: number, untilMs: number): boolean =>
       (overMs > 0 && fromMs >= overMs) || !isUpset(fromMs, untilMs);
-    const numbered = minOf(waitsNs) < STEADY_WAIT_NS ? [] : this.#passes.gaps(isCalm);
+    const numbered = this.#shortestWaitNs < STEADY_WAIT_NS ? [] : this.#passes.gaps(isCalm);
     const gaps = [...numbered, ...this.#passes.unsent(isCalm)];
     const count = sumOf(gaps, (each) => each);
     if (gaps.length < DROPPED_MIN.gaps || count < DROPPED_MIN.deliveries) return [];
@@ -418,8 +488,13 @@ export class TestedConsumer implements Client, Changeable {
   /** Whether faults can have lost all the deliveries that these messages had left. */
   #mayBeUsedUp(messages: readonly Published[], reported?: number): boolean {
     if (!this.#limitsDeliveries) return false;
-    const lost = this.#passes.lost(this.#context.disturbances.isUpset, reported);
-    return sumOf(messages, (message) => this.#left(message)) <= lost;
+    const { isUpset } = this.#context.disturbances;
+    return [messages, messages.filter((each) => this.#isAfterFaults(each))].every((some) => {
+      const firstMs = minOf(some.map(({ sentMs }) => sentMs));
+      const counts = (fromMs: number, untilMs: number): boolean =>
+        untilMs >= firstMs && isUpset(fromMs, untilMs);
+      return sumOf(some, (message) => this.#left(message)) <= this.#passes.lost(counts, reported);
+    });
   }
 
   async #open(held: Seen['held'], info: Json): Promise<Obstacle | null> {

@@ -5,6 +5,7 @@
  * The gaps in the numbers of the deliveries also show how many of them were lost.
  */
 import { sumOf } from '../../base/collections.js';
+import type { SeqRange } from '../../core/stream/types.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
 
 /** The length of such a series. A pause in it counts only in part, because it may be an election. */
@@ -19,7 +20,15 @@ interface Gap {
   readonly untilMs: number;
 }
 
+/** Sequences that a consumer went past, with no gap in the numbers of its deliveries. */
+export interface Jump extends SeqRange {
+  readonly atMs: number;
+}
+
 export class Passes {
+  readonly jumps: Jump[] = [];
+  /** The highest sequence that has come, and whether every delivery since has. */
+  #highest = { seq: 0, isWhole: false };
   /** The deliveries of the present series, each with the time that has counted up to it. */
   #series: { readonly seq: number; readonly atMs: number; readonly countedMs: number }[] = [];
   #last = { deliverySeq: 0, atMs: 0 };
@@ -33,6 +42,7 @@ export class Passes {
 
   add({ seq, deliverySeq }: Pick<Delivery, 'seq' | 'deliverySeq'>, atMs: number): void {
     if (deliverySeq !== this.#last.deliverySeq + 1) this.#series = [];
+    this.#noteJump(seq, deliverySeq, atMs);
     this.#arrived.add(deliverySeq);
     const gap = this.#gapBefore(deliverySeq, atMs);
     if (gap.count > 0) this.#gaps.push(gap);
@@ -85,6 +95,14 @@ export class Passes {
     return this.#unsent.flatMap(({ count, fromMs, untilMs }) =>
       counts(fromMs, untilMs) ? count : [],
     );
+  }
+
+  #noteJump(seq: number, deliverySeq: number, atMs: number): void {
+    this.#highest.isWhole &&= deliverySeq === this.#last.deliverySeq + 1;
+    if (seq <= this.#highest.seq) return;
+    const range = { first: this.#highest.seq + 1, last: seq - 1 };
+    if (this.#highest.isWhole && range.first < seq) this.jumps.push({ ...range, atMs });
+    this.#highest = { seq, isWhole: true };
   }
 
   #gapBefore(deliverySeq: number, untilMs: number): Gap {

@@ -7,7 +7,7 @@ import { maxOf } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { discardsOld } from '../../verify/retention.js';
 import { factsOfConfig } from '../config.js';
-import type { Published } from '../ledger.js';
+import { TTL_HEADER, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS, configsIn, EXPIRY_GRACE_MS } from '../limits.js';
 import { newestMarkers } from '../markers.js';
 import { Deck } from './deck.js';
@@ -128,7 +128,7 @@ class TimeToLive implements Client {
     const { configs, publisher } = this.#context;
     this.#kind = `store a message for ${seconds} s`;
     const subject = ownSubject(configs()[0]!, token)!;
-    const { message, failure } = await publisher.send(subject, { 'Nats-TTL': `${seconds}s` });
+    const { message, failure } = await publisher.send(subject, { [TTL_HEADER]: `${seconds}s` });
     if (seconds !== LONG_SECONDS) this.#shortLived.set(message, seconds);
     if (failure === null) this.confirmed++;
     if (failure === null && token === LONE) this.#loneSubject = subject;

@@ -105,6 +105,26 @@ async function sharesOf(
   return shares;
 }
 
+it('a default that the new version has changed stands in each report, and decides nothing', () => {
+  const scenario = { name: 's', planOf: () => PLAN, runsBoth: false, isUpgraded: true };
+  const rows = rowsOf([scenario], { binary: 'old', upgradeTo: 'new' });
+  for (const { runs, created, setup } of rows.map(({ cells }) => cells[1])) {
+    runs.push(runOf({}, 1));
+    const answer = { discard: setup.binary };
+    created.push({ stream: 'A', consumer: null, request: 'A', answer });
+  }
+  const about = { runs: 1, maxRuns: 1, seed: 1, old: '1', new: '2', config: null, elapsedMs: 0 };
+  const comparison = comparisonOf(rows, about);
+  expect(comparison.result).toBe('no worse');
+  const reports = [
+    renderComparison(comparison, null, false),
+    comparisonJunit(comparison),
+    JSON.stringify(comparisonPage(comparison)),
+  ];
+  for (const report of reports)
+    expect(report).toContain('changed default: discard from old to new, in A');
+});
+
 function runsOf({ rows }: Comparison): number[] {
   return rows.map(({ cells, restarts }) =>
     sumOf([...cells, ...(restarts ? [restarts] : [])], ({ outcomes }) => outcomes.length),

@@ -2,7 +2,13 @@
 import { expect, it } from 'vitest';
 import { Alterations } from '../../../src/qualify/alterations.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
-import { ID_HEADER, idHeaderOf, Ledger, type Published } from '../../../src/qualify/ledger.js';
+import {
+  ID_HEADER,
+  TTL_HEADER,
+  idHeaderOf,
+  Ledger,
+  type Published,
+} from '../../../src/qualify/ledger.js';
 import {
   copiedRefusals,
   miscount,
@@ -332,4 +338,26 @@ it.each([
   const before = { first, last: 3, messages: 0 };
   const copy = { server: 'n1', held: new Map(), upTo: Infinity, before, after: before };
   expect(miscount(copy, true, false)).toMatchObject(found);
+});
+
+it.each<[read: string | null, markerSeconds: number[], isChanged: boolean]>([
+  ['4s', [], false],
+  ['4', [], false],
+  ['10', [2, 10], false],
+  ['10', [], true],
+  ['2', [2], true],
+  ['never', [], true],
+  [null, [], true],
+])('a time to live of 4s comes back as %s, with markers of %j s', (read, seconds, isChanged) => {
+  const livesMs = seconds.map((each) => 1_000 * each);
+  const alterations = new Alterations(true, { overMs: 0 }, null, () => livesMs);
+  const message = { ...acknowledged(), size: 16, headers: { [TTL_HEADER]: '4s' } };
+  alterations.note(message, {
+    seq: message.seq!,
+    timestamp: BigInt(message.sentMs) * NS_PER_MS,
+    subject: 'a',
+    payload: Buffer.alloc(0),
+    headers: read === null ? [] : [[TTL_HEADER, read]],
+  });
+  expect(alterations.obstacles.flatMap(({ parts }) => parts)).toEqual(isChanged ? ['headers'] : []);
 });

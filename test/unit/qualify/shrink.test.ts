@@ -44,7 +44,15 @@ function runOf(
   };
   const streams = fails(faults.map(({ kind }) => kind)) ? [lost] : [];
   const summary = { reasons: [], faults, streams } as unknown as StreamsSummary;
-  return { plan, summary, untested: new Map(), events: [], endMs: 0, serverFiles: new Map() };
+  return {
+    plan,
+    summary,
+    untested: new Map(),
+    created: [],
+    events: [],
+    endMs: 0,
+    serverFiles: new Map(),
+  };
 }
 
 function shrunk(fails: (kinds: string[]) => boolean, runsLeft = Infinity): Promise<Shrunk> {

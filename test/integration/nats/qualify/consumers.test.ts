@@ -1,11 +1,14 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { objectOf, type Json } from '../../../../src/base/json.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../../../src/nats/jetstream/consume.js';
 import { Entrances } from '../../../../src/qualify/entrances.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
+import type { StreamsSummary } from '../../../../src/qualify/run.js';
 import { CALM_WORK } from '../../../../src/qualify/untested.js';
-import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
+import { ConsumerReplicas } from '../../../../src/qualify/workloads/consumer-replicas.js';
+import { CONSUMER_KEY, TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { LongPull } from '../../../../src/qualify/workloads/long-pull.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, type Harm } from './harmed.js';
@@ -95,6 +98,70 @@ onServers('consumers of a scenario', () => {
       { symptom: 'undelivered', parts: expect.arrayContaining([part]) },
     ]);
     expect(reasons.join()).toContain(text);
+  });
+
+  describe('limits', () => {
+    const runWith = async (config: Json, stream: Json = {}): Promise<StreamsSummary> => {
+      const consumers = [{ config: { durable_name: 'books', ...config } }];
+      const streams = [{ config: { name: 'S', ...stream }, consumers }];
+      return (await runHarmed({ servers: 1, streams, duration: '1s' })).summary;
+    };
+
+    it('are reached, unless the stream keeps too few messages', async () => {
+      const limits = { max_deliver: 3, max_ack_pending: 20 };
+      const both = await Promise.all([runWith(limits), runWith(limits, { max_msgs: 10 })]);
+      expect(both.map(({ verdict }) => verdict)).toEqual(['held', 'held']);
+      expect(
+        both.map(({ notTestedByStream }) =>
+          notTestedByStream['S']!.filter((topic) => topic.startsWith(CONSUMER_KEY)),
+        ),
+      ).toEqual([[], [`${CONSUMER_KEY}max_ack_pending`]]);
+    });
+
+    it.each([
+      ['max_deliver', 'exceeded', 20, 21],
+      ['max_deliver', 'skipped', 20, 19],
+      ['max_ack_pending', 'exceeded', 20, 21],
+      ['ack_wait', 'exceeded', 2e9, 1e8],
+    ])('another %s than it reports is %s', async (key, symptom, value, applied) => {
+      const { createDurable } = JetStreamAdmin.prototype;
+      using _create = vi
+        .spyOn(JetStreamAdmin.prototype, 'createDurable')
+        .mockImplementation(async function (this: JetStreamAdmin, stream, config) {
+          const created = await createDurable.call(this, stream, { ...config, [key]: applied });
+          return { ...created, config: { ...objectOf(created['config']), [key]: value } };
+        });
+      using _report = vi.spyOn(ConsumerReplicas.prototype, 'outdated').mockResolvedValue(null);
+      const { streams } = await runWith({ [key]: value });
+      const parts = [symptom === 'skipped' ? 'redeliveries' : key];
+      expect(streams[0]!.symptoms).toMatchObject([{ symptom, consumer: 'books', parts }]);
+    });
+  });
+
+  it('a consumer that gets no delete markers has skipped them', async () => {
+    const { take } = TestedConsumer.prototype;
+    let deliverySeq = 0;
+    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      if (delivery!.data.length === 0) void delivery!.ack();
+      else take.call(this, { ...delivery!, deliverySeq: ++deliverySeq });
+    });
+    const config = {
+      name: 'S',
+      subjects: ['s.*'],
+      allow_msg_ttl: true,
+      subject_delete_marker_ttl: 60e9,
+      max_age: 2e9,
+    };
+    const { summary } = await runHarmed({
+      servers: 1,
+      streams: [{ config, consumers: ['books'] }],
+    });
+    expect(summary.streams[0]!.symptoms).toMatchObject([
+      { symptom: 'skipped', parts: ['delete markers'] },
+    ]);
   });
 
   it.each([1, 2])(

@@ -1,0 +1,88 @@
+/**
+ * A consumer has no more than `max_ack_pending` messages without an acknowledgement. To reach that
+ * limit after the faults, it gets a few more, and the worker delays its acknowledgements.
+ */
+import { maxOf, pushAll } from '../../base/collections.js';
+import { counted, grouped } from '../../base/text.js';
+import { poll } from '../../io/waits.js';
+import { PULL_MS } from '../../nats/jetstream/consume.js';
+import type { Published } from '../ledger.js';
+import type { Obstacle } from '../symptoms.js';
+
+/** A higher limit is not reached. */
+const PENDING_MAX = 1_000;
+const BEYOND = 5;
+const AT_ONCE = 100;
+const UNTIL_FULL = { withinMs: 5_000, everyMs: 5 };
+/** A further delivery would have come by then. */
+const WATCHED = { withinMs: 2 * PULL_MS, everyMs: 5 };
+
+export interface Crowd {
+  readonly limit: number;
+  /** How long after its publish a message can stop being pending, because it has expired or is used up. */
+  readonly pendingMs: number;
+  /** A message for this consumer. */
+  readonly publish: (nth: number) => Promise<Published>;
+  readonly isStored: (message: Published) => Promise<boolean>;
+}
+
+export class PendingLimit {
+  /** Whether the consumer has stopped at the limit while further messages waited. */
+  isReached = false;
+  /** The worker delays the acknowledgements of the messages that are published from then on. */
+  #fromMs = Infinity;
+  /** Each with the time of its first delivery, and the acknowledgement of its latest. */
+  readonly #delayed = new Map<Published, { readonly atMs: number; readonly ack: () => void }>();
+  #excess: { readonly limit: number; readonly pending: number } | null = null;
+
+  /** True: `ack` is called later. */
+  delays(message: Published, isFirst: boolean, ack: () => void): boolean {
+    const earlier = this.#delayed.get(message);
+    if (earlier === undefined && !(isFirst && message.sentMs >= this.#fromMs)) return false;
+    this.#delayed.set(message, { atMs: earlier?.atMs ?? Date.now(), ack });
+    return true;
+  }
+
+  async reach({ limit, pendingMs, publish, isStored }: Crowd): Promise<void> {
+    if (limit > PENDING_MAX) return;
+    this.#fromMs = Date.now();
+    try {
+      const sent: Published[] = [];
+      while (sent.length < limit + BEYOND && sent.every(({ seq }) => seq !== null)) {
+        const length = Math.min(AT_ONCE, limit + BEYOND - sent.length);
+        pushAll(sent, await Promise.all(Array.from({ length }, (_, nth) => publish(nth))));
+      }
+      const stored: Published[] = [];
+      const findStored = async (): Promise<void> => {
+        for (const each of stored.length > 0 ? stored.splice(0) : sent)
+          if (await isStored(each)) stored.push(each);
+      };
+      await findStored();
+      if (stored.length <= limit) return;
+      if (await poll(UNTIL_FULL, () => this.#delayed.size >= limit))
+        await poll(WATCHED, () => this.#delayed.size >= sent.length);
+      const delivered = new Map(this.#delayed);
+      // A removal makes room, so only a message that is stored after the last delivery counts.
+      await findStored();
+      const lastMs = maxOf(Array.from(delivered.values(), ({ atMs }) => atMs));
+      const { length: pending } = stored.filter(
+        (each) => delivered.has(each) && each.sentMs + pendingMs > lastMs,
+      );
+      this.isReached ||= pending >= limit && stored.length > limit;
+      if (pending > limit) this.#excess ??= { limit, pending };
+    } finally {
+      this.#fromMs = Infinity;
+      for (const { ack } of this.#delayed.values()) ack();
+      this.#delayed.clear();
+    }
+  }
+
+  obstacles(title: string): Obstacle[] {
+    if (this.#excess === null) return [];
+    const { limit, pending } = this.#excess;
+    const what = `${counted(pending, 'message')} without an acknowledgement`;
+    const text = `${title} delivered ${what}, with a max_ack_pending of ${grouped(limit)}`;
+    const amount = pending - limit;
+    return [{ symptom: 'exceeded', amount, parts: ['max_ack_pending'], isFinal: true, text }];
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * A consumer delivers a message no more often than `max_deliver`, and not again before its ack wait
+ * is over. To reach that limit, the worker gives up two messages after the faults. It refuses each
+ * delivery of one, and of the other each but the last, which it ignores.
+ */
+import { counted, grouped } from '../../base/text.js';
+import { poll } from '../../io/waits.js';
+import { PULL_MS, type Delivery } from '../../nats/jetstream/consume.js';
+import type { Published } from '../ledger.js';
+import { proven, type Obstacle } from '../symptoms.js';
+import { WAIT_NS_MAX } from './consumer-config.js';
+
+export type Cause = 'the ack wait' | 'a nak';
+
+/** A higher limit is not reached. */
+const DELIVERIES_MAX = 100;
+/** A new leader may count from the start, so only this multiple of the limit refutes the servers' count. */
+const MISCOUNTED = 3;
+/** A snapshot of a consumer rounds the times of its deliveries to seconds. Upstream: store.go, encodeConsumerState. */
+const EARLY_MS_MAX = 500;
+const UNTIL_USED_UP = { withinMs: 5_000, everyMs: 5 };
+/** A further delivery would have come by then. */
+const WATCHED_MS: Readonly<Record<Cause, number>> = {
+  'a nak': 2 * PULL_MS,
+  'the ack wait': 2 * PULL_MS + WAIT_NS_MAX / 1e6,
+};
+
+interface GivenUp {
+  /** What the last delivery gets. */
+  readonly end: Cause;
+  message?: Published;
+  deliveries: number;
+  isUsedUp: boolean;
+}
+
+type Numbers = Pick<Delivery, 'seq' | 'attempt'>;
+
+export class RedeliveryLimits {
+  /** Whether both messages were used up, and stayed in the stream while they were watched. */
+  isReached = false;
+  readonly #maxDeliver: number;
+  readonly #givenUp: GivenUp[] = [];
+  /** The messages of which only the first delivery has come and was ignored, with the servers' count. */
+  readonly #ignored = new Map<Published, { readonly attempt: number; readonly untilMs: number }>();
+  readonly #tooOften = new Set<number>();
+  readonly #tooSoon = new Set<number>();
+
+  constructor(maxDeliver: number) {
+    this.#maxDeliver = maxDeliver;
+  }
+
+  /** Call it with each delivery. Returns what a message that is given up gets; undefined: it is none. */
+  note(message: Published, { seq, attempt = 1 }: Numbers, isFirst: boolean): Cause | undefined {
+    const ignored = this.#ignored.get(message);
+    this.#ignored.delete(message);
+    if (ignored && attempt > ignored.attempt && Date.now() < ignored.untilMs)
+      this.#tooSoon.add(seq);
+    const own = this.#givenUp.find((each) => (each.message ?? (isFirst && message)) === message);
+    if (own !== undefined) [own.message, own.deliveries] = [message, own.deliveries + 1];
+    if (attempt > this.#maxDeliver || (own?.deliveries ?? 0) > MISCOUNTED * this.#maxDeliver)
+      this.#tooOften.add(seq);
+    if (own === undefined || this.#tooOften.has(seq)) return undefined;
+    own.isUsedUp ||= attempt === this.#maxDeliver;
+    return attempt < this.#maxDeliver ? 'a nak' : own.end;
+  }
+
+  /** The worker ignores the first delivery of a message from after the faults. */
+  noteIgnored(message: Published, { attempt = 1 }: Numbers, waitMs: number): void {
+    const untilMs = message.sentMs + Math.min(EARLY_MS_MAX, waitMs / 2);
+    this.#ignored.set(message, { attempt, untilMs });
+  }
+
+  isGivenUp(message: Published): boolean {
+    return this.#givenUp.some((each) => each.message === message);
+  }
+
+  /** @param publish  a message for this consumer */
+  async reach(
+    publish: () => Promise<Published>,
+    isStored: (message: Published) => Promise<boolean>,
+  ): Promise<void> {
+    if (this.#maxDeliver > DELIVERIES_MAX || this.isReached) return;
+    const isRefuted = (): boolean => this.#tooOften.size > 0;
+    for (const end of ['a nak', 'the ack wait'] as const) {
+      const own: GivenUp = { end, deliveries: 0, isUsedUp: false };
+      this.#givenUp.push(own);
+      const { seq } = await publish();
+      await poll(UNTIL_USED_UP, () => seq === null || own.isUsedUp || isRefuted());
+      if (own.message === undefined) return void this.#givenUp.pop();
+      await poll({ ...UNTIL_USED_UP, withinMs: WATCHED_MS[end] }, isRefuted);
+      if (!own.isUsedUp || !(await isStored(own.message))) return;
+    }
+    this.isReached = true;
+  }
+
+  obstacles(title: string): Obstacle[] {
+    const textOf = (how: string) => (seq: number, amount: number) =>
+      `${title} delivered ${counted(amount, 'message')} ${how}, the first is ${grouped(seq)}`;
+    const often = `more than ${counted(this.#maxDeliver, 'time')}`;
+    return [
+      ...proven('exceeded', 'max_deliver', [...this.#tooOften], textOf(often)),
+      ...proven('exceeded', 'ack_wait', [...this.#tooSoon], textOf('again within its ack wait')),
+    ];
+  }
+}

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { changedDefaults, defaultLines, type Created } from '../../../src/qualify/defaults.js';
+
+function created(stream: string, answer: Json, consumer: string | null = null): Created {
+  return { stream, consumer, request: `${stream} ${consumer}`, answer };
+}
+
+it('names each changed default once, with all that have it', () => {
+  const run = (windowNs: number, pending: number): Created[] => [
+    created('A', { duplicate_window: windowNs, max_msgs: -1 }),
+    created('B', { duplicate_window: windowNs }),
+    created('B', { max_ack_pending: pending }, 'books'),
+  ];
+  const changes = changedDefaults(run(120e9, 1_000), [...run(10e9, -1), ...run(10e9, -1)]);
+  expect(defaultLines(changes)).toEqual([
+    'changed default: duplicate_window from 2 min 0 s to 10 s, in A and B',
+    'changed default: max_ack_pending from 1000 to -1, in books of B',
+  ]);
+});
+
+it.each<[string, Created]>([
+  ['a key that only one version has', created('A', { compression: 'none' })],
+  ['the metadata of the servers', created('A', { metadata: { '_nats.ver': '2' } })],
+  ['the inbox of a run', created('A', { deliver_subject: '_INBOX.b' })],
+  ['another configuration', { ...created('A', { max_msgs: 5 }), request: 'other' }],
+])('%s is no changed default', (_, next) => {
+  const answer = { max_msgs: -1, metadata: { '_nats.ver': '1' }, deliver_subject: '_INBOX.a' };
+  expect(changedDefaults([created('A', answer)], [next])).toEqual([]);
+});
