@@ -207,7 +207,7 @@ async function judgeOnce(judges: readonly StreamJudge[], nth: number): Promise<J
   await Promise.all(judges.map((judge) => judge.inspect(nth)));
   // The last messages have to arrive after no limit refuses them.
   await Promise.all(judges.map((judge) => judge.lift()));
-  await origin.publish(nth);
+  await origin.publish(nth, mirrors);
   const reading = await origin.examine(null);
   const own = await origin.judge(reading);
   if (!own.isSound) return [own, ...mirrors.map((mirror) => mirror.unjudged(origin.stream.name))];

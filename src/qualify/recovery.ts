@@ -2,7 +2,7 @@
  * Waits after the faults until a stream takes its load again, and its clients are served. Each wait
  * returns what stood in its way; null: nothing did.
  */
-import pLimit from 'p-limit';
+import type { LimitFunction } from 'p-limit';
 import { getOrInsert, maxOf, pushAll } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
 import { objectOf } from '../base/json.js';
@@ -81,8 +81,7 @@ export class Recovery {
   }
 
   /** Waits until each of these consumers has served a pull that waits. */
-  async wake(consumers: readonly TestedConsumer[]): Promise<Obstacle[]> {
-    const inTurn = pLimit(1);
+  async wake(consumers: readonly TestedConsumer[], inTurn: LimitFunction): Promise<Obstacle[]> {
     const obstacles = consumers.map((consumer) => {
       let attempts = 0;
       const attempt = (): Promise<Obstacle | null> => {

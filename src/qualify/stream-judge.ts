@@ -1,4 +1,5 @@
 /** One reading of one stream: lets it recover, examines its copies and gives its verdict. */
+import pLimit, { type LimitFunction } from 'p-limit';
 import { pushAll } from '../base/collections.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { decide, examined } from '../run/decide.js';
@@ -62,6 +63,7 @@ import {
   UNFINISHED_SCALING,
   WHEN_FULL,
 } from './untested.js';
+import type { TestedConsumer } from './workloads/consumer.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 const SHORT_AGE_MS = 60_000;
@@ -197,10 +199,10 @@ export class StreamJudge {
   }
 
   /** @param nth  the reading that follows */
-  async publish(nth: number): Promise<void> {
+  async publish(nth: number, mirrors: readonly StreamJudge[] = []): Promise<void> {
     this.#isOpen &&= this.#passed(await this.#recovery.open());
     if (!this.#isOpen) return;
-    if (nth === SERIES_READING) await this.#wake();
+    if (nth === SERIES_READING) await this.#probeConsumers(mirrors);
     if (this.#takesLoad) {
       const isTaken = this.#passed(
         await (nth === SERIES_READING ? this.#series() : this.#recovery.sample()),
@@ -220,23 +222,29 @@ export class StreamJudge {
     const leftOut = this.#stalls.flatMap(({ parts = [] }) => parts);
     const writers = [...this.stream.workloads.keys()].filter((name) => name !== 'lifecycle');
     pushAll(this.#obstacles, await this.#recovery.stepSeries([...leftOut, ...writers]));
-    if (this.stream.workloads.has('lifecycle')) await this.#wake();
+    if (this.stream.workloads.has('lifecycle')) await this.#probeConsumers();
     pushAll(this.#obstacles, await this.#recovery.stepSeries([...leftOut, 'lifecycle']));
   }
 
-  /** Its consumers have passed a reading, so no other work wakes them. */
-  async #wake(): Promise<void> {
-    const sound = this.stream.consumers.filter(
-      ({ name }) =>
-        ![...this.#earlier, ...this.#obstacles].some(
-          (each) => each.symptom !== null && each.consumer === name,
-        ),
-    );
-    const missed = await this.#recovery.wake(sound);
-    pushAll(this.#obstacles, missed);
+  async #probeConsumers(mirrors: readonly StreamJudge[] = []): Promise<void> {
+    const inTurn = pLimit(1);
+    await Promise.all([this, ...mirrors].map((judge) => judge.#wake(inTurn)));
     // Under a tight limit, the messages for one would replace those for another.
-    for (const consumer of missed.length > 0 ? [] : sound)
-      await consumer.reachLimits(this.#options.signal);
+    for (const consumer of this.#soundConsumers) await consumer.reachLimits(this.#options.signal);
+    for (const mirror of mirrors)
+      if (mirror.#recovery.retried > 0) mirror.stream.untested.push(CALM_WORK);
+  }
+
+  async #wake(inTurn: LimitFunction): Promise<void> {
+    pushAll(this.#obstacles, await this.#recovery.wake(this.#soundConsumers, inTurn));
+  }
+
+  /** Those that have passed a reading, so that no other work wakes them. */
+  get #soundConsumers(): TestedConsumer[] {
+    const found = [...this.#earlier, ...this.#obstacles];
+    return this.stream.consumers.filter(
+      ({ name }) => !found.some((each) => each.symptom !== null && each.consumer === name),
+    );
   }
 
   async #untilOnlyBacklog(): Promise<void> {

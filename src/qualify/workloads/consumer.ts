@@ -269,7 +269,11 @@ export class TestedConsumer implements Client, Changeable {
       return () => all.slice(from).some(({ hasFailed }) => !hasFailed);
     };
     const mayNotReturn = this.#context.mayLackMessages() || this.#limitsDeliveries;
+    const { admin, stream, configs } = this.#context;
+    const isCopied = async (seq: number): Promise<boolean> =>
+      (await admin.messageAt(stream, seq).catch(() => null)) !== null;
     return probesOf(this.#context, probing, {
+      isCopied: originsOf(configs()[0]!).length > 0 ? isCopied : undefined,
       selects: (message) => this.selects(message),
       hasGot: (message) => this.#deliveries.deliveredMs(message) > 0,
       ignoreNext: mayNotReturn ? null : ignoreNext,

@@ -10,6 +10,7 @@ import type { Context } from './workload.js';
 const SUBJECTS_MAX = 4;
 const HEADERS = { 'Lockstep-Probe': '1' };
 const OLD_PULL_MS = 4_000;
+const FOR_THE_COPY = { withinMs: 3_000, everyMs: 20 };
 export const FOR_THE_DELIVERY = { withinMs: 1_000, everyMs: 5 };
 
 export interface Probing {
@@ -22,6 +23,8 @@ export interface Probing {
 interface Worker {
   readonly selects: (message: Published) => boolean;
   readonly hasGot: (message: Published) => boolean;
+  /** Set for a mirror: whether it holds a sequence. Only then is the delivery due. */
+  readonly isCopied?: ((seq: number) => Promise<boolean>) | undefined;
   /** Makes it ignore its next message, and returns whether that has come again. Null: it need not. */
   readonly ignoreNext: (() => () => boolean) | null;
 }
@@ -40,11 +43,19 @@ export function subjectsFor(
 export function probesOf(
   { publisher, ledger }: Pick<Context, 'publisher' | 'ledger'>,
   { inARow, inTurn }: Probing,
-  { selects, hasGot, ignoreNext }: Worker,
+  { selects, hasGot, isCopied, ignoreNext }: Worker,
 ): Probe[] {
   const own = subjectsFor({ publisher, ledger }, selects);
   const [first] = own;
   if (first === undefined) return [];
+  // The checks of the mirror itself report its stall.
+  let hasStalled = false;
+  const isDue = async (message: Published): Promise<boolean> => {
+    const { seq } = message;
+    if (seq === null || isCopied === undefined) return seq !== null;
+    hasStalled ||= !(await poll(FOR_THE_COPY, () => hasGot(message) || isCopied(seq)));
+    return !hasStalled;
+  };
   const probeOf = (publish: () => Promise<Published>): Probe => ({
     what: 'new message',
     send: async () => {
@@ -53,7 +64,7 @@ export function probesOf(
         poll(FOR_THE_DELIVERY, () => sent.seq === null || hasGot(sent));
       void inTurn(() => sending.then(untilDelivered, () => false));
       const message = await sending;
-      return message.seq === null ? null : () => hasGot(message);
+      return (await isDue(message)) ? () => hasGot(message) : null;
     },
   });
   const plainOn = (subject: string): Probe => probeOf(() => publisher.publish(subject, SIZE_MIN));
@@ -62,8 +73,7 @@ export function probesOf(
     dueMs: WAIT_NS_MAX / 1e6,
     send: async () => {
       const hasReturned = ignore();
-      const { seq } = await publisher.publish(first, SIZE_MIN);
-      return seq === null ? null : hasReturned;
+      return (await isDue(await publisher.publish(first, SIZE_MIN))) ? hasReturned : null;
     },
   });
   return [

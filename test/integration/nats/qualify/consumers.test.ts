@@ -100,6 +100,23 @@ onServers('consumers of a scenario', () => {
     expect(reasons.join()).toContain(text);
   });
 
+  it('a mirror that does not wake the pulls of its consumer is found', async () => {
+    const { take } = TestedConsumer.prototype;
+    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      if (!cameLate(delivery!, 400)) take.call(this, delivery);
+    });
+    const mirror = { config: { name: 'M', mirror: { name: 'S' } }, consumers: ['books'] };
+    const streams = [{ config: { name: 'S' } }, mirror];
+    const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '10s' } });
+    expect(summary.streams.map(({ reasons }) => reasons.join())).toEqual([
+      '',
+      expect.stringContaining('gives a waiting pull no new message'),
+    ]);
+  });
+
   describe('limits', () => {
     const runWith = async (config: Json, stream: Json = {}): Promise<StreamsSummary> => {
       const consumers = [{ config: { durable_name: 'books', ...config } }];
