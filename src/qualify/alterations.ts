@@ -9,7 +9,7 @@ import { proven, type Obstacle } from './symptoms.js';
 
 const NS_PER_MS = 1_000_000n;
 /** Servers add, rewrite or remove their own headers, except for these. */
-const OF_SERVERS = /^Nats-(?!Msg-Id$|Rollup$|TTL$)/;
+const OF_SERVERS = /^Nats-(?!Msg-Id$|Rollup$|TTL$|Marker-Reason$)/;
 
 /** The sequence under which a message was read, and the replicas that are known to have altered it. */
 interface Altered {

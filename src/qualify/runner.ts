@@ -3,7 +3,7 @@ import { getOrInsert, minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { textOf, type Json } from '../base/json.js';
 import { createPrng } from '../base/prng.js';
-import { duration, listed } from '../base/text.js';
+import { counted, duration, listed } from '../base/text.js';
 import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
 import { passes, poll, refuseIfEnded, unlessAborted } from '../io/waits.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -259,7 +259,8 @@ export class Runner {
       const origins = originsOf(plan.config).map((name) => streams.get(name)!);
       const prng = createPrng(seed).fork(plan.config.name);
       const shared = { admin, inventory, disturbances: this.#disturbances };
-      const stream = new TestedStream({ plan, position, origins, prng, ...shared });
+      const streamNames = plans.map(({ config }) => config.name);
+      const stream = new TestedStream({ plan, position, origins, prng, streamNames, ...shared });
       await stream.create(this.#signal).catch((error: unknown) => {
         const { code, message, detail } = toErrorData(error);
         if (code !== 'usage') throw error;
@@ -374,10 +375,12 @@ export class Runner {
     if (this.reasons.some(({ verdict }) => verdict === 'violated')) return;
     const isUnknown = code === 'timeout' || code === 'interrupted';
     this.reasons.push({ verdict: isUnknown ? 'inconclusive' : 'harness', text: message });
-    for (const { name, symptom, reasons } of this.#judged.values()) {
-      const text = `before that, the check of ${name} had found: ${reasons[0] ?? ''}`;
-      if (symptom !== null) this.reasons.push({ verdict: 'inconclusive', text });
-    }
+    if (this.streams.length > 0) return;
+    // A later reading can add symptoms, and takes none back.
+    this.streams = [...this.#judged.values()].filter(({ symptom }) => symptom !== null);
+    const others = this.#plan.streams.length - this.streams.length;
+    const text = `the checks of ${counted(others, 'other stream')} were not finished`;
+    if (others > 0 && this.streams.length > 0) this.reasons.push({ verdict: 'inconclusive', text });
   }
 
   #fail(code: 'timeout' | 'interrupted', text: string): void {

@@ -16,6 +16,7 @@ import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
 import { Lookups } from './lookups.js';
 import type { Copy } from './losses.js';
+import { endlessMarkers, missingMarkers } from './due-markers.js';
 import { markerEndsMs, unevenMarkers } from './markers.js';
 import {
   miscount,
@@ -134,15 +135,16 @@ export class StreamCopies {
       ...(mayLag ? [] : this.#stream.places.beyond(last, this.#recovery.beganMs)),
       ...lookups.obstacles(checked.removedMs, isLeaders),
     ];
+    const { disturbances } = this.#options;
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
     // A replica that has not caught up may not know the limits, and is still changing.
     const isCurrent = this.#recovery.replicas.servers !== null;
     const flaws = [
+      ...(input === null ? missingMarkers(this.#stream, copies, disturbances) : []),
+      ...(input === null ? endlessMarkers(this.#stream, disturbances.overMs) : []),
       ...(input === null ? oversized(ledger.messages, periods) : []),
       ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
-      ...(input === null
-        ? storedLate(ledger.messages, checked.found, this.#options.disturbances)
-        : []),
+      ...(input === null ? storedLate(ledger.messages, checked.found, disturbances) : []),
       ...(hasSources(config) ? startedTooLow(watch.sightings, firstSeq) : []),
       ...(isCurrent ? [...this.#excessIn(copies, readMs), ...miscounts] : []),
     ];

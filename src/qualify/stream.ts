@@ -86,7 +86,7 @@ interface Marker {
 
 export interface StreamOptions extends Pick<
   Context,
-  'admin' | 'prng' | 'inventory' | 'disturbances'
+  'admin' | 'prng' | 'inventory' | 'disturbances' | 'streamNames'
 > {
   readonly plan: StreamPlan;
   readonly position: number;

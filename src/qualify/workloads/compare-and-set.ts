@@ -11,7 +11,7 @@ import { foundInStore, type Published } from '../ledger.js';
 import { EXPECTED_REVISION } from '../publisher.js';
 import { PERMANENT_ERRORS } from '../refusals.js';
 import { proven, type Obstacle } from '../symptoms.js';
-import { ownSubject, withoutOwnSubjects } from './rules.js';
+import { hasLimits, ownSubject, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const KEYS = ['key1', 'key2', 'key3'];
@@ -235,12 +235,25 @@ class CompareAndSet implements Client {
       this.#outdated.add(created);
     const unanswered = sent.find(({ failure, isRefused }) => failure !== null && !isRefused);
     const { message, failure, isRefused } = unanswered ?? sent.at(-1)!;
-    if (!isRefused || !(await this.#wasUnrivalled(message, revision))) return failure;
+    if (!isRefused) return failure;
+    const emptied = await this.#revisionIfEmptied(key, revision);
+    if (emptied !== null) return (await this.#send(key, emptied)).failure;
+    if (!(await this.#wasUnrivalled(message, revision))) return failure;
     // Only a leader that was cut off or frozen can be behind without knowing it.
     const [fromMs, untilMs] = [message.sentMs, Date.now()];
     if (!disturbances.isHeld(fromMs, untilMs) || !disturbances.isStruck(fromMs, untilMs))
       this.untested = [PERMANENT_ERRORS];
     return UNFOUNDED_CONFLICT;
+  }
+
+  /** A tight limit can remove a key between its read and its write. Null: it has not. */
+  async #revisionIfEmptied(key: string, revision: number): Promise<number | null> {
+    const { admin, stream, configs, identify } = this.#context;
+    if (revision === 0 || !hasLimits(configs())) return null;
+    const last = await admin.lastMessage(stream, key).catch(() => undefined);
+    if (last === null) return 0;
+    const isMarker = last !== undefined && identify(foundInStore(last)) === undefined;
+    return isMarker && last.seq > revision ? last.seq : null;
   }
 
   /** Whether it was stored, and that revision is a delete marker of its key which is still there. */

@@ -34,6 +34,8 @@ export interface ConsumerPlan {
 export const CONSUMERS_MAX = 10;
 /** A delivery that a fault has lost is repeated after this time at the latest. */
 export const WAIT_NS_MAX = 2e9;
+/** With a shorter wait, a redelivery can replace a delivery that a busy group has yet to commit. */
+export const STEADY_WAIT_NS = 1e9;
 /** Older servers take a backoff only together with a limit. */
 export const DELIVERIES_UNREACHED = 1_000_000;
 /** No run lets a consumer idle for this long. */

@@ -21,6 +21,7 @@ import { countedParts, proven, shareOf, THOUSANDTHS, type Obstacle } from '../sy
 import {
   DELIVERIES_UNREACHED,
   selects,
+  STEADY_WAIT_NS,
   WAIT_NS_MAX,
   type ConsumerPlan,
 } from './consumer-config.js';
@@ -43,8 +44,6 @@ const CARELESS_ONE_IN = { first: 20, again: 4 };
 const LAPSES_MAX = 10;
 /** It also loses deliveries in a row, and may outlast the faults. */
 const DROPPED_MIN = { gaps: 4, deliveries: 10 };
-/** With a shorter wait, a redelivery can replace a delivery that a busy group has yet to commit. */
-const STEADY_WAIT_NS = 1e9;
 export const WAITING_PULL = 'a waiting pull of the consumer ';
 export const CONSUMER_KEY = "the consumers' ";
 
@@ -313,13 +312,14 @@ export class TestedConsumer implements Client, Changeable {
     if (!isFirst) note(this.#refused.delete(message) ? 'a nak' : 'the ack wait', false);
     if (mistake !== undefined && this.#left(message) > 0) note(mistake, true);
     if (mistake === undefined) return ack();
+    const [waitMs, isCalm] = [this.#shortestWaitNs / 1e6, this.#isAfterFaults(message)];
     if (mistake === 'a nak') {
       this.#refused.add(message);
+      this.#redeliveryLimits.noteRefused(message, waitMs, isCalm);
       return delivery.nak();
     }
     this.#ignoredUntilMs = Date.now() + WAIT_NS_MAX / 1e6;
-    if (isFirst && this.#isAfterFaults(message))
-      this.#redeliveryLimits.noteIgnored(message, delivery, this.#shortestWaitNs / 1e6);
+    if (isFirst && isCalm) this.#redeliveryLimits.noteIgnored(message, delivery, waitMs);
   }
 
   #isAfterFaults({ sentMs }: Published): boolean {

@@ -11,6 +11,8 @@ import { changedKeys, limitOf, type StreamConfig } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
 import type { Copy } from '../losses.js';
+import { ANSWER_WITHIN_MS } from '../publisher.js';
+import { mayHaveAged, mayHaveOverflowed } from '../reach.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { Deck } from './deck.js';
 import { asQueue, hasLimits, ownSubject, revivedIn, withoutOwnSubjects } from './rules.js';
@@ -215,10 +217,11 @@ class Deletes implements Client {
     const { publisher } = this.#context;
     if (this.#open !== null) await this.#untilAnswered(this.#open);
     for (const erases of this.#allows('deny_delete') ? [false, true] : []) {
-      // With a limit, only the newest message is sure to be there.
+      // With a limit, the newest message is the most likely to be there.
       const newest = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
       if (newest.seq === null) return publisher.lastError;
-      if (!(await this.#delete(newest, erases))) return 'its newest message is not found';
+      if (!(await this.#delete(newest, erases)) && !this.#mayBeGone(newest))
+        return 'its newest message is not found';
     }
     const kept = (): Published[] =>
       known.filter((each) => this.releasedMs(each.seq!, each) === Infinity);
@@ -229,6 +232,22 @@ class Deletes implements Client {
     if (this.#allows('deny_purge')) await this.#purgeEach(known, kept);
     this.#rounds++;
     return null;
+  }
+
+  /** Other workloads publish meanwhile, so a tight limit can remove even a new message. */
+  #mayBeGone(message: Published): boolean {
+    const { periods, ledger, subjectOf } = this.#context;
+    const later = ledger.messages.filter(
+      ({ id, seq, sentMs }) =>
+        id !== message.id &&
+        (seq === null ? sentMs > message.sentMs - ANSWER_WITHIN_MS : seq > message.seq!),
+    );
+    const latest = periods()
+      .slice(-1)
+      .map((each) => ({ ...each, untilMs: Date.now() }));
+    return (
+      mayHaveAged(latest, [message]) || mayHaveOverflowed(latest, [message, ...later], subjectOf)
+    );
   }
 
   /** Purges all subjects, and then one. Either would also remove what an earlier purge has left, so only after a reading does it remove any. */

@@ -194,7 +194,10 @@ class Lifecycle implements Client {
 
   #add(kind: Asset['kind']): Asset {
     const prefix = kind === 'stream' ? `${this.#context.stream}-` : '';
-    const name = `${prefix}lockstep-${this.#assets.length}`;
+    const { streamNames = [], consumers } = this.#context;
+    const taken = kind === 'stream' ? streamNames : consumers().map((each) => each.name);
+    let name = `${prefix}lockstep-${this.#assets.length}`;
+    while (taken.includes(name)) name += '-own';
     const subjects = [`$LOCKSTEP.lifecycle.${name}`];
     const sent =
       kind === 'stream'

@@ -1,14 +1,14 @@
 /**
  * A consumer delivers a message no more often than `max_deliver`, and not again before its ack wait
- * is over. To reach that limit, the worker gives up two messages after the faults. It refuses each
+ * is over, except after a nak. To reach that limit, the worker gives up two messages after the faults. It refuses each
  * delivery of one, and of the other each but the last, which it ignores.
  */
 import { counted, grouped } from '../../base/text.js';
 import { poll } from '../../io/waits.js';
 import { PULL_MS, type Delivery } from '../../nats/jetstream/consume.js';
 import type { Published } from '../ledger.js';
-import { proven, type Obstacle } from '../symptoms.js';
-import { WAIT_NS_MAX } from './consumer-config.js';
+import { proven, THOUSANDTHS, type Obstacle } from '../symptoms.js';
+import { STEADY_WAIT_NS, WAIT_NS_MAX } from './consumer-config.js';
 
 export type Cause = 'the ack wait' | 'a nak';
 
@@ -18,6 +18,8 @@ const DELIVERIES_MAX = 100;
 const MISCOUNTED = 3;
 /** A snapshot of a consumer rounds the times of its deliveries to seconds. Upstream: store.go, encodeConsumerState. */
 const EARLY_MS_MAX = 500;
+/** Naks have no effect if at least this many, and all, took this share of the ack wait. */
+const IDLE_NAKS = { count: 10, share: 0.75 };
 const UNTIL_USED_UP = { withinMs: 5_000, everyMs: 5 };
 /** A further delivery would have come by then. */
 const WATCHED_MS: Readonly<Record<Cause, number>> = {
@@ -42,6 +44,10 @@ export class RedeliveryLimits {
   readonly #givenUp: GivenUp[] = [];
   /** The messages of which only the first delivery has come and was ignored, with the servers' count. */
   readonly #ignored = new Map<Published, { readonly attempt: number; readonly untilMs: number }>();
+  /** Those whose latest delivery got a nak. */
+  readonly #refused = new Map<Published, { readonly untilMs: number; readonly isCalm: boolean }>();
+  /** The redeliveries after a nak. A calm one followed the faults. */
+  readonly #naks = { prompt: 0, late: 0, calm: 0 };
   readonly #tooOften = new Set<number>();
   readonly #tooSoon = new Set<number>();
 
@@ -51,10 +57,7 @@ export class RedeliveryLimits {
 
   /** Call it with each delivery. Returns what a message that is given up gets; undefined: it is none. */
   note(message: Published, { seq, attempt = 1 }: Numbers, isFirst: boolean): Cause | undefined {
-    const ignored = this.#ignored.get(message);
-    this.#ignored.delete(message);
-    if (ignored && attempt > ignored.attempt && Date.now() < ignored.untilMs)
-      this.#tooSoon.add(seq);
+    this.#noteReturn(message, seq, attempt);
     const own = this.#givenUp.find((each) => (each.message ?? (isFirst && message)) === message);
     if (own !== undefined) [own.message, own.deliveries] = [message, own.deliveries + 1];
     if (attempt > this.#maxDeliver || (own?.deliveries ?? 0) > MISCOUNTED * this.#maxDeliver)
@@ -62,6 +65,22 @@ export class RedeliveryLimits {
     if (own === undefined || this.#tooOften.has(seq)) return undefined;
     own.isUsedUp ||= attempt === this.#maxDeliver;
     return attempt < this.#maxDeliver ? 'a nak' : own.end;
+  }
+
+  #noteReturn(message: Published, seq: number, attempt: number): void {
+    const [ignored, refused] = [this.#ignored.get(message), this.#refused.get(message)];
+    this.#ignored.delete(message);
+    this.#refused.delete(message);
+    if (ignored && attempt > ignored.attempt && Date.now() < ignored.untilMs)
+      this.#tooSoon.add(seq);
+    if (refused === undefined) return;
+    this.#naks[Date.now() < refused.untilMs ? 'prompt' : 'late']++;
+    if (refused.isCalm) this.#naks.calm++;
+  }
+
+  noteRefused(message: Published, waitMs: number, isCalm: boolean): void {
+    if (waitMs >= STEADY_WAIT_NS / 1e6)
+      this.#refused.set(message, { untilMs: Date.now() + IDLE_NAKS.share * waitMs, isCalm });
   }
 
   /** The worker ignores the first delivery of a message from after the faults. */
@@ -100,6 +119,14 @@ export class RedeliveryLimits {
     return [
       ...proven('exceeded', 'max_deliver', [...this.#tooOften], textOf(often)),
       ...proven('exceeded', 'ack_wait', [...this.#tooSoon], textOf('again within its ack wait')),
+      ...this.#idleNaks(title),
     ];
+  }
+
+  #idleNaks(title: string): Obstacle[] {
+    const { prompt, late, calm } = this.#naks;
+    if (prompt > 0 || late < IDLE_NAKS.count || calm === 0) return [];
+    const text = `${title} answered each of ${grouped(late)} naks only after its ack wait`;
+    return [{ symptom: 'undelivered', amount: THOUSANDTHS, parts: ['naks'], isFinal: true, text }];
   }
 }

@@ -27,6 +27,8 @@ export interface Workload {
 
 export interface Context {
   readonly stream: string;
+  /** Those of all streams of the scenario. */
+  readonly streamNames?: readonly string[];
   /** Every configuration that the stream may have had, from the first on. */
   readonly configs: () => readonly StreamConfig[];
   /** When each of them can have been in force. */

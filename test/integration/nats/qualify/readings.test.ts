@@ -169,16 +169,17 @@ onServers('the readings of a stream', () => {
     expect(named.map(([name]) => name)).toEqual(['PURGED']);
   });
 
-  it('name what they had found when a run ends early', async () => {
+  it('count what they had found when a run ends early', async () => {
     vi.spyOn(Replicas.prototype, 'expire').mockRejectedValue(new LockstepError('timeout', 'late'));
-    const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
+    const streams = [{ config: { name: 'S' }, consumers: ['books'] }, { config: { name: 'T' } }];
     const { summary } = await runHarmed(
       { servers: 1, streams, expect: { stallAtMost: '3s' } },
       (admin) => admin.deleteConsumer('S', 'books'),
     );
+    expect(summary).toMatchObject({ verdict: 'violated', streams: [{ symptom: 'vanished' }] });
     expect(summary.reasons.map(({ text }) => text)).toEqual([
       'late',
-      expect.stringMatching(/^before that, the check of S had found: .*books/),
+      'the checks of 1 other stream were not finished',
     ]);
   });
 

@@ -398,6 +398,29 @@ it.each<[Json, 'deletes' | 'rollups', string[]]>([
   });
 });
 
+it('a limit that removes a message between two requests fails no step', async () => {
+  const workloads = ['compareAndSet', 'deletes', 'rollups'] as const;
+  const clients: Clients = { config: { max_msgs: 1 }, workloads: [...workloads], pauseMs: 1 };
+  let tested: TestedStream | undefined;
+  await run(clients, null, 1, (stream) => (tested = stream));
+  const failures = new Set<string | null>();
+  const steps = workloads.map(async (name) => {
+    for (let left = 20; left > 0; left--)
+      failures.add(await tested!.workloads.get(name)!.load!.step());
+  });
+  const load = async (): Promise<void> => {
+    for (let left = 300; left > 0; left--) await tested!.publisher.publish('s.a', 16);
+  };
+  await Promise.all([...steps, load()]);
+  expect([...failures]).toEqual([null]);
+});
+
+it('lifecycle leaves a consumer alone that has one of its names', async () => {
+  const consumers = ['lockstep-0', 'lockstep-1', 'lockstep-2'];
+  const [symptoms] = await run({ consumers, workloads: ['lifecycle'] }, null, 1);
+  expect(symptoms).toEqual([]);
+});
+
 it('a consumer has missed an unanswered message only if somebody has read it', async () => {
   expect.assertions(1);
   await run({ consumers: [PUSH] }, null, 1, ({ consumers, ledger }) => {

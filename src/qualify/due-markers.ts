@@ -1,0 +1,73 @@
+/** A stream writes a delete marker when `max_age` removes the last message of a subject, and none when that marker expires. */
+import { countsBy, groupBy, maxOf, minOf } from '../base/collections.js';
+import { counted, grouped } from '../base/text.js';
+import { discardsOld } from '../verify/retention.js';
+import { isQueue } from './config.js';
+import type { Disturbances } from './disturbances.js';
+import type { Published } from './ledger.js';
+import { EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
+import type { ReportedCopy } from './misreports.js';
+import type { TestedStream } from './stream.js';
+import { proven, type Obstacle } from './symptoms.js';
+
+/** A new leader can repeat a marker, so only this many further ones on a subject count. */
+const REPEATS_MIN = 2;
+
+type Stream = Pick<TestedStream, 'ledger' | 'markers' | 'periods' | 'releasedMs' | 'subjectOf'>;
+
+/**
+ * A marker can be gone before anybody reads it, but it has taken a sequence. So a replica needs one beside
+ * those of the acknowledged messages for each subject whose only message has expired.
+ */
+export function missingMarkers(
+  { ledger, periods, releasedMs, subjectOf }: Stream,
+  copies: readonly ReportedCopy[],
+  disturbances: Pick<Disturbances, 'mayRepeat'>,
+): Obstacle[] {
+  const all = periods(Infinity);
+  const onlyAges = all.every(
+    (each) => writesMarkers(each) && !discardsOld(each.facts) && !isQueue(each.facts.config),
+  );
+  if (!onlyAges) return [];
+  const agesMs = all.map(({ facts }) => facts.maxAgeMs || Infinity);
+  const [shortestMs, longestMs] = [minOf(agesMs), maxOf(agesMs) + EXPIRY_GRACE_MS];
+  const counts = countsBy(ledger.messages, subjectOf);
+  const expired = ledger.messages.filter(
+    (each): each is Published & { seq: number } =>
+      each.seq !== null &&
+      counts.get(subjectOf(each)) === 1 &&
+      each.sentMs + shortestMs < Date.now() &&
+      releasedMs(each.seq, each) === Infinity &&
+      // A server that starts may drop expired messages without a marker.
+      !disturbances.mayRepeat(each.sentMs, each.sentMs + longestMs),
+  );
+  return copies.flatMap(({ server, held, before, after, upTo }) => {
+    const gone = expired.filter(({ seq }) => seq <= before.last && !held.has(seq));
+    if (gone.length === 0 || upTo < Infinity) return [];
+    const first = minOf(gone.map(({ seq }) => seq));
+    const taken = [...ledger.acknowledged].filter((seq) => seq > first && seq <= after.last);
+    const amount = gone.length - Math.max(0, after.last - first - taken.length);
+    if (amount <= 0) return [];
+    const text = `${server} has emptied ${counted(amount, 'subject')} by max_age without a delete marker`;
+    return { symptom: 'lost', amount, parts: ['markers'], text };
+  });
+}
+
+/** The markers from after the faults that follow one which was read by then, with no message of their subject in between. */
+export function endlessMarkers({ ledger, markers, subjectOf }: Stream, overMs: number): Obstacle[] {
+  const messagesOn = groupBy(markers.size === 0 ? [] : ledger.messages, subjectOf);
+  const inOrder = [...markers].sort(([one], [other]) => one - other);
+  const repeats = [...groupBy(inOrder, ([, { subject }]) => subject)].flatMap(([subject, own]) => {
+    const seqs = (messagesOn.get(subject) ?? []).map(({ seq }) => seq ?? Infinity);
+    const last = maxOf(seqs);
+    const found = own.slice(1).flatMap(([seq, { storedMs }], at) => {
+      const [earlier, { readMs = Infinity }] = own[at]!;
+      return earlier > last && storedMs > Math.max(readMs, overMs) ? seq : [];
+    });
+    return found.length < REPEATS_MIN ? [] : found;
+  });
+  return proven('duplicated', 'markers', repeats, (seq, amount) => {
+    const what = `${counted(amount, 'delete marker')} for a subject that had only a marker`;
+    return `it wrote ${what}, such as ${grouped(seq)}`;
+  });
+}

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { factsOfConfig } from '../../../src/qualify/config.js';
+import { endlessMarkers, missingMarkers } from '../../../src/qualify/due-markers.js';
+import { Ledger } from '../../../src/qualify/ledger.js';
+
+type Stream = Parameters<typeof missingMarkers>[0];
+
+/** Its messages are long expired, and have the sequences from 1 on. */
+function streamOf(subjects: string, config: Json = {}, releasedMs = Infinity): Stream {
+  const ledger = new Ledger(0);
+  for (const [at, subject] of subjects.split('').entries())
+    ledger.acknowledge(ledger.add(subject, 16, 0), at + 1);
+  const own = { name: 'S', max_age: 1e9, subject_delete_marker_ttl: 1e9, ...config };
+  return {
+    ledger,
+    markers: new Map(),
+    periods: () => [{ facts: factsOfConfig(own), fromMs: 0, untilMs: Infinity }],
+    releasedMs: () => releasedMs,
+    subjectOf: ({ subject }) => subject,
+  };
+}
+
+it.each<[string, Stream, last: number, hadCrash: boolean, missing: number[]]>([
+  ['a sequence for each marker', streamOf('abc'), 6, false, []],
+  ['one too few', streamOf('abc'), 5, false, [1]],
+  ['none', streamOf('abc'), 3, false, [3]],
+  ['none, around a crash', streamOf('abc'), 3, true, []],
+  ['none, for a subject with several messages', streamOf('aa'), 2, false, []],
+  ['none, under max_msgs', streamOf('abc', { max_msgs: 1 }), 3, false, []],
+  ['none, in a queue', streamOf('abc', { retention: 'interest' }), 3, false, []],
+  ['none, after a purge', streamOf('abc', {}, 1), 3, false, []],
+])('an emptied stream has %s', (_, stream, last, hadCrash, missing) => {
+  const state = { first: last + 1, last, messages: 0 };
+  const copy = { server: 'n1', held: new Map(), upTo: Infinity, before: state, after: state };
+  const found = missingMarkers(stream, [copy], { mayRepeat: () => hadCrash });
+  expect(found.map(({ amount }) => amount)).toEqual(missing);
+});
+
+it.each<[string, seqs: number[], readAfterMs: number, overMs: number, amounts: number[]]>([
+  ['go on', [3, 4, 5], 1, 0, [2]],
+  ['are repeated once', [3, 4], 1, 0, []],
+  ['go on during the faults', [3, 4, 5], 1, 9_000, []],
+  ['come before the earlier ones are stored', [3, 4, 5], 5_000, 0, []],
+  ['begin before its last message', [1, 3, 4], 1, 0, []],
+])('the markers of a subject %s', (_, seqs, readAfterMs, overMs, amounts) => {
+  const stream = streamOf('ba');
+  for (const seq of seqs) {
+    const storedMs = 1_000 * seq;
+    stream.markers.set(seq, { subject: 'a', storedMs, readMs: storedMs + readAfterMs });
+  }
+  expect(endlessMarkers(stream, overMs).map(({ amount }) => amount)).toEqual(amounts);
+});

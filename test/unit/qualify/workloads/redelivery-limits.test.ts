@@ -1,0 +1,50 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { Ledger } from '../../../../src/qualify/ledger.js';
+import { RedeliveryLimits } from '../../../../src/qualify/workloads/redelivery-limits.js';
+
+afterEach(() => vi.restoreAllMocks());
+
+const partsOf = (limits: RedeliveryLimits): string[] =>
+  limits.obstacles('it').flatMap(({ parts }) => parts);
+
+it.each<[afterMs: number, attempt: number, parts: string[]]>([
+  [499, 2, ['ack_wait']],
+  [500, 2, []],
+  // A new leader may have forgotten the first delivery.
+  [499, 1, []],
+])('an ignored message comes again after %i ms as attempt %i', (afterMs, attempt, parts) => {
+  const [limits, message] = [new RedeliveryLimits(Infinity), new Ledger(0).add('a', 16, 0)];
+  limits.noteIgnored(message, { seq: 1, attempt: 1 }, 2_000);
+  vi.spyOn(Date, 'now').mockReturnValue(afterMs);
+  limits.note(message, { seq: 1, attempt }, false);
+  expect(partsOf(limits)).toEqual(parts);
+});
+
+it.each<[string, delaysMs: number[], waitMs: number, areFaultsOver: boolean, parts: string[]]>([
+  ['all wait for the ack wait', Array<number>(10).fill(2_000), 2_000, true, ['naks']],
+  ['one comes at once', [5, ...Array<number>(10).fill(2_000)], 2_000, true, []],
+  ['too few were sent', Array<number>(9).fill(2_000), 2_000, true, []],
+  ['faults can have lost them', Array<number>(10).fill(2_000), 2_000, false, []],
+  ['the ack wait is no longer than a pull', Array<number>(10).fill(500), 500, true, []],
+])('of the messages with a nak, %s', (_, delaysMs, waitMs, areFaultsOver, parts) => {
+  const [limits, ledger] = [new RedeliveryLimits(Infinity), new Ledger(0)];
+  for (const delayMs of delaysMs) {
+    const message = ledger.add('a', 16, 0);
+    const now = vi.spyOn(Date, 'now').mockReturnValue(0);
+    limits.noteRefused(message, waitMs, areFaultsOver);
+    now.mockReturnValue(delayMs);
+    limits.note(message, { seq: 1, attempt: 2 }, false);
+  }
+  expect(partsOf(limits)).toEqual(parts);
+});
+
+it('a server that never counts beyond one is refuted by the deliveries themselves', async () => {
+  const [limits, message] = [new RedeliveryLimits(2), new Ledger(0).add('a', 16, 0)];
+  const publish = (): Promise<typeof message> => {
+    let isFirst = true;
+    while (limits.note(message, { seq: 1, attempt: 1 }, isFirst) === 'a nak') isFirst = false;
+    return Promise.resolve({ ...message, seq: 1 });
+  };
+  await limits.reach(publish, () => Promise.resolve(true));
+  expect(partsOf(limits)).toEqual(['max_deliver']);
+});
