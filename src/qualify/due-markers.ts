@@ -20,11 +20,12 @@ type Stream = Pick<TestedStream, 'ledger' | 'markers' | 'periods' | 'releasedMs'
  * those of the acknowledged messages for each subject whose only message has expired.
  */
 export function missingMarkers(
-  { ledger, periods, releasedMs, subjectOf }: Stream,
+  stream: Stream,
   copies: readonly ReportedCopy[],
   disturbances: Pick<Disturbances, 'mayRepeat'>,
 ): Obstacle[] {
-  const all = periods(Infinity);
+  const { ledger, releasedMs, subjectOf } = stream;
+  const all = stream.periods(Infinity);
   const onlyAges = all.every(
     (each) => writesMarkers(each) && !discardsOld(each.facts) && !isQueue(each.facts.config),
   );

@@ -239,12 +239,13 @@ it('a quick handler gets one signal, also if messages queue up behind a slow fir
   ]);
 });
 
-it('kills in a batch aim at the first one, because a trial leaves the last one unfinished', () => {
+it('kills aim at the first batch, and at the last one without a hold that would leave it unfinished', () => {
   const messages = [130, 130.1, 130.2, 130.3, 329, 329.1, 329.2, 329.3].map((ackedMs, at) => {
     return { subject: 'in.a', receivedMs: at < 4 ? at : 196 + at, ackedMs };
   });
   const points = pointsOf(baselineOf(messages), 'randomKill');
-  expect(new Set(points.map(({ nth }) => nth))).toEqual(new Set([1]));
+  expect(new Set(points.map(({ nth }) => nth))).toEqual(new Set([1, 8]));
+  expect(points).toContainEqual(expect.objectContaining({ nth: 8, hold: 0 }));
 });
 
 it('with one ack for each batch, kills also meet a full one that follows a smaller one', () => {
@@ -371,7 +372,8 @@ it.each([
       });
     const service = { steps: [...steps('nak', 1, 0, nakMs), ...steps('ack', 2, 500, 120)] };
     const points = pointsOf(baselineOf([], service), 'sigterm').filter(({ at }) => at === 'work');
-    const later = ['6 1ms', '6 30ms', '6 90ms', '6 108ms', '7 60ms'];
+    const last = ['8 30ms', '8 60ms', '8 90ms', '8 108ms'];
+    const later = ['6 1ms', '6 30ms', '6 90ms', '6 108ms', '7 60ms', ...last];
     expect(points.map(({ nth, delay }) => `${nth!} ${delay!}`).sort()).toEqual(
       [...own, ...later].sort(),
     );
@@ -646,7 +648,7 @@ it('kills also meet the first and the last ack, unless a recovery has to follow'
     timedPlan(baseline, { ...optionsOf(fault), arm }).trials.map(({ point }) => point.nth);
   expect(places('killBeforeAck', { redelivery: 'ackWait' })).toEqual([3, 3, 1, 10]);
   expect(places('killBeforeAck', { recoverWithin: '5s' })).not.toContain(10);
-  expect(places('killAfterAck')).toEqual([3, 4, 5, 10]);
+  expect(places('killAfterAck')).toEqual([3, 4, 5, 10, 9, 8]);
   expect(places('killAfterAck', { recoverWithin: '5s' })).toEqual([3, 4, 5]);
 });
 
@@ -682,6 +684,28 @@ describe('with publishes', () => {
       ).map(({ nth }) => nth);
     expect(placesWith(false)).not.toContain(6);
     expect(placesWith(true)).toContain(6);
+  });
+
+  it('so does the creation of a key', () => {
+    const baseline = publishing(inHandlers((at) => (at === 0 ? { createsKey: true } : {})));
+    expect(pointsOf(baseline, 'refusePublish').map(({ nth }) => nth)).toContain(1);
+  });
+
+  it('a handler that publishes another kind gets a kill before its ack', () => {
+    const baseline = publishing(inHandlers((at) => (at === 5 ? { subject: 'in.declined' } : {})));
+    expect(pointsOf(baseline, 'killBeforeAck').map(({ nth }) => nth)).toContain(6);
+    expect(pointsOf(baseline, 'loseAck').map(({ nth }) => nth)).toEqual([3, 6]);
+  });
+
+  it.each<[ServiceFault, number[]]>([
+    ['killAfterPublish', [8]],
+    ['killAfterAck', [6, 7, 8]],
+    ['randomKill', [1, 8]],
+    ['sigterm', [8]],
+  ])('no later write can replace what %s drops, at %j', (fault, places) => {
+    const points = pointsOf(publishing(inHandlers(() => ({}))), fault);
+    const inWork = points.filter(({ at }) => at !== 'idle').map(({ nth }) => nth);
+    expect(inWork).toEqual(expect.arrayContaining(places));
   });
 
   it('a handler that writes a key and removes another keeps the point at its write', () => {

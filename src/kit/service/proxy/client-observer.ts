@@ -34,6 +34,7 @@ const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
 export const SERVICE_ERROR = /^Nats-Service-Error(-Code)?:/im;
 const ERROR_CODE = /^Nats-Service-Error-Code: *(\S.{0,119})/im;
 const ID = /^Nats-Msg-Id:.*/im;
+const KEY_CREATION = /^Nats-Expected-Last-Subject-Sequence: *0\s*$/im;
 const KEY_REMOVAL = /^KV-Operation: *(DEL|PURGE)/im;
 export const INBOX = '_INBOX.';
 
@@ -365,7 +366,7 @@ export class ClientObserver implements ConnectionObserver {
       connection.isOpen;
     // The refusal may begin with this very frame.
     const step = { kind: 'publish', subject, label } as const;
-    if (this.#pass({ ...step, ...removalIn(headers) }, connection.isOpen && !isRefused()))
+    if (this.#pass({ ...step, ...operationIn(headers) }, connection.isOpen && !isRefused()))
       return true;
     if (!isRefused()) return false;
     const { body = null, isOutage = false, unanswered = 0 } = this.#refusal;
@@ -458,7 +459,7 @@ export class ClientObserver implements ConnectionObserver {
         this.#traffic.stream(stream).add(messageOf(frame, seq, sentMs), source);
       const { subject } = frame;
       const step = { kind: 'publishAck', subject, label, stream, seq } as const;
-      passes = this.#pass({ ...step, ...removalIn(frame.headers) }, connection.isOpen);
+      passes = this.#pass({ ...step, ...operationIn(frame.headers) }, connection.isOpen);
       if (!passes) this.#process.expectLateRetry(request);
     }
     // After "no responders" a client usually tries again, unless it asks for an optional service.
@@ -509,6 +510,10 @@ function stepOf(
 function removalIn(headers: string): Pick<Step, 'removesKey'> {
   const operation = KEY_REMOVAL.exec(headers)?.[1];
   return operation === undefined ? {} : { removesKey: operation.toUpperCase() };
+}
+
+function operationIn(headers: string): Pick<Step, 'removesKey' | 'createsKey'> {
+  return { ...removalIn(headers), ...(KEY_CREATION.test(headers) && { createsKey: true }) };
 }
 
 export function labelOf({ subject, payload }: { subject: string; payload: Uint8Array }): string {

@@ -73,6 +73,8 @@ export interface Step {
   readonly isEarly?: boolean;
   /** Its message deletes or purges a key of a bucket: `DEL` or `PURGE`. */
   readonly removesKey?: string;
+  /** Of a publish and its acknowledgement: it expects an empty subject, as the creation of a key does. */
+  readonly createsKey?: true;
   /** Of an HTTP response: its status came well before its end. */
   readonly isStreamed?: boolean;
   /** Of a step that finishes a message. */

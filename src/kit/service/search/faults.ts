@@ -118,7 +118,7 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   return row({
     frame: { at, passes: true },
     hits: 'process',
-    points: atFrames(at, { tries, edges: FINAL_FRAMES.includes(at) ? ['last'] : [] }),
+    points: atFrames(at, { tries, edges: FINAL_FRAMES.includes(at) ? ['late', 'last'] : ['last'] }),
     effect: kill,
     proof: ending.endedInTime,
     happens: `The service is killed, and its ${frame} arrives.`,
@@ -301,7 +301,9 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     hits: 'process',
     points: idle.alsoAfterQuiet(
       idle.alsoBeforeEachKind(
-        alsoAmidMessages(idle.alsoWhenIdle(inHandlers(FROM_THE_START), idle.earlyAndAfterEachKind)),
+        alsoAmidMessages(
+          idle.alsoWhenIdle(inHandlers(FROM_THE_START, ['last']), idle.earlyAndAfterEachKind),
+        ),
       ),
     ),
     effect: stopProcess,
@@ -316,7 +318,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   randomKill: row({
     frame: null,
     hits: 'process',
-    points: alsoDueInHandlers('receive', inHandlers(THROUGHOUT)),
+    points: alsoDueInHandlers('receive', inHandlers(THROUGHOUT, ['first', 'last'])),
     effect: killUntilDue,
     proof: whileDue(ending.endedAtWork),
     happens:

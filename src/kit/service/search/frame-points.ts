@@ -1,10 +1,11 @@
 /** The points at the frames that a service sends and receives. */
+import { pushAll } from '../../../base/collections.js';
 import { matches } from '../../../verify/selection.js';
 import { INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
 import { absent, HIDDEN, placeIn, type PointFinder } from './goal.js';
-import { byHandler, lastLike, offsetsIn } from './publish-sites.js';
+import { byHandler, lastLike, offsetsIn, otherBranches } from './publish-sites.js';
 import { causeRule, partsOf, sitesIn } from './sites.js';
 
 /** After these, a message does not come again. */
@@ -36,8 +37,11 @@ interface Choice {
   readonly tries: number;
   /** Takes only the publishes that a stream stores. */
   readonly toStream?: boolean;
-  /** Further tries. Other code handles an empty state, and nothing replaces what the last message has written. */
-  readonly edges?: readonly ('first' | 'last')[];
+  /**
+   * Further tries. Other code handles an empty state, and nothing replaces what the last message has written.
+   * But a test may end with messages that must change nothing, so `late` means the two before it.
+   */
+  readonly edges?: readonly ('first' | 'late' | 'last')[];
 }
 
 export function atFrames(
@@ -68,6 +72,13 @@ export function atFrames(
             );
             if (edges.includes('first')) ats.push(0);
             if (hasLast) ats.push(lastLike(ats[0]!, site, steps));
+            if (hasLast && edges.includes('late'))
+              pushAll(
+                ats,
+                [places.length - 2, places.length - 3].filter((at) => at >= 0),
+              );
+            if (options.recoverWithin === undefined)
+              pushAll(ats, otherBranches(site, ats, steps, baseline));
             return {
               points: ats.map((at) => ({ service, ...where, nth: places.at(at)! })),
               ...(path && { path }),

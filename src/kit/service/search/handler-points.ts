@@ -21,6 +21,9 @@ import { noWork, workPoint } from './work-points.js';
 /** The delays of the points in a handler that takes this long. Each list is one goal. */
 type Spread = (handlerMs: number, prng: Prng) => number[][];
 
+/** Other code handles an empty state, and nothing replaces what the last message has written. */
+type Edge = 'first' | 'last';
+
 type Delays = (handlerMs: number) => number[][];
 
 const PARTS_MAX = 4;
@@ -49,7 +52,7 @@ export const THROUGHOUT: Spread = (handlerMs, prng) => {
 };
 
 /** Points in the handler of each kind of message. */
-export function inHandlers(spread: Spread): PointFinder {
+export function inHandlers(spread: Spread, edges: readonly Edge[] = []): PointFinder {
   return ({ baseline, options, prng }) => {
     const goals = baseline.services.flatMap((service) => {
       const inputs = inputsIn(service.steps);
@@ -57,8 +60,9 @@ export function inHandlers(spread: Spread): PointFinder {
       const delays = (ms: number): number[][] => spread(ms, prng);
       // No new work may follow such a batch.
       const batches = options.recoverWithin === undefined ? batchGoals(sites, service, delays) : [];
+      const own = options.recoverWithin === undefined ? edges : [];
       if (sites.length > 0)
-        return [...sites.flatMap((site) => siteGoals(site, service, delays)), ...batches];
+        return [...sites.flatMap((site) => siteGoals(site, service, delays, own)), ...batches];
       return workPoint(service, baseline).flatMap((point) =>
         guessedGoals(point, delays(guessedMsOf(service))),
       );
@@ -85,12 +89,34 @@ export function inLongHandlers(spread: Spread): PointFinder {
 }
 
 /** The first path always gets a signal. Another may only put the work off or give it up, at once. */
-function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays): Goal[] {
+function siteGoals(
+  site: Site<TimedStep>,
+  service: KnownService,
+  delays: Delays,
+  edges: readonly Edge[],
+): Goal[] {
   return pathsOf(site, service.steps).flatMap((path, at) =>
     handlerGoals(path, service, delays)
       .filter(({ handler }) => at === 0 || handler === undefined || handler.lengthMs >= QUICK_MS)
-      .map((goal) => ({ ...goal, ...path.aim })),
+      .map((goal, nth) => {
+        // An empty state lasts for the whole of the first handler, so one moment in it is enough.
+        const own = edges.filter((edge) => at === 0 && (edge === 'last' || nth === 0));
+        return { ...goal, points: [...goal.points, ...atEdges(goal, path, own)], ...path.aim };
+      }),
   );
+}
+
+/** A moment of a goal once more, in these handlers. */
+function atEdges({ points, handler }: Goal, path: Path, edges: readonly Edge[]): Point[] {
+  const { places, steps, ends, isUnanswered } = path;
+  // With one ack for a batch, the goals of batches cover the last one.
+  const isBatched = ends.length > 0 && ends.length < steps.length;
+  if (handler?.isQuick === true || isBatched || isUnanswered) return [];
+  return edges.flatMap((edge) => {
+    const nth = places.at(edge === 'first' ? 0 : -1)!;
+    if (points.some((each) => each.nth === nth)) return [];
+    return { ...points.at(edge === 'first' ? 0 : -1), nth };
+  });
 }
 
 /**

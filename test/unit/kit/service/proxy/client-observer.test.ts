@@ -81,6 +81,15 @@ it.each([
 );
 
 it.each([
+  ['0', true],
+  ['07', undefined],
+])('a publish that expects the revision %s creates a key: %s', (revision, createsKey) => {
+  const traffic = new Traffic();
+  store(connect(traffic, 'shop'), '$KV.S.k', `Nats-Expected-Last-Subject-Sequence: ${revision}`);
+  expect(traffic.steps.map((step) => step.createsKey)).toEqual([createsKey, createsKey]);
+});
+
+it.each([
   ['KV-Operation: DEL', 'DEL'],
   ['KV-Operation: PURGE', 'PURGE'],
   ['Other: DEL', undefined],
