@@ -88,7 +88,7 @@ function untouched(plan: StreamsPlan, faults: readonly FaultOutcome[]): Miss[] {
       .filter((consumer) => !faults.some((fault) => meets(consumer, fault)))
       .map((consumer) => ({
         streams: [name],
-        text: `the consumer ${consumer} of ${name} met no fault; add one for it`,
+        text: `the consumer ${consumer} of ${name} met no fault; add one, such as consumerStepDown: ${consumer}`,
       }));
   });
 }

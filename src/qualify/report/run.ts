@@ -34,7 +34,10 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
   const failed = streams.filter((stream) => stream.verdict !== 'held');
   const worst = failed.find((stream) => stream.verdict === verdict);
   const reason = reasons.find((each) => each.verdict === verdict);
-  const meaning = reason?.text ?? (worst && `${worst.name}: ${worst.reasons[0]!}`);
+  const isIdle = verdict === 'held' && faults.length === 0;
+  const meaning = isIdle
+    ? `${MEANINGS.held}; the scenario has no faults`
+    : (reason?.text ?? (worst && `${worst.name}: ${worst.reasons[0]!}`));
   const head = `${verdictWord(verdict, options.color)}: ${printable(meaning ?? MEANINGS[verdict])}`;
   if (options.quiet) return joinLines([head]);
   const few = (texts: readonly string[]): readonly string[] =>
@@ -141,7 +144,9 @@ function faultText(fault: FaultOutcome): string {
   const subject = kind === 'consumerStepDown' ? (fault.consumer ?? 'of all consumers') : on;
   const what = `${kind} ${server ?? (links && withServerNames(links)) ?? subject ?? ''}`.trimEnd();
   const length = forMs === undefined ? '' : ` for ${duration(forMs)}`;
-  const led = Object.keys(roles).filter((stream) => roles[stream] === 'leader');
+  const led = Object.keys(roles).filter(
+    (stream) => roles[stream] === 'leader' && (kind !== 'stepDown' || fault.met.includes(stream)),
+  );
   const role = led.length === 0 ? '' : `, while it led ${namesText(led)}`;
   if (status === 'installed')
     return `${what} at ${duration(atMs!)}${changedNothing === true ? ' changed nothing' : length}${role}`;

@@ -1625,7 +1625,7 @@ describe('the result', () => {
       ...proved(''),
       later: stepsOf(slow.slice(subject === 'in.created' ? 4 : 9)),
     }));
-    expect(last).toContain('new messages of in.created after 3 faults;');
+    expect(last).toContain('new messages of in.created after the fault in 3 trials;');
   });
 
   it('does not take a later message for one of a pattern that matches it too', () => {

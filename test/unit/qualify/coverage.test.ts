@@ -73,7 +73,7 @@ it.each<[string, object[], Met[], string[]]>([
     'a consumer that met no fault',
     [{ ...A, consumers: ['books', 'mail'] }],
     [[{ consumerStepDown: 'books' }, 'A']],
-    ['the consumer mail of A met no fault; add one for it'],
+    ['the consumer mail of A met no fault; add one, such as consumerStepDown: mail'],
   ],
 ])('%s', (_, streams, faults, texts) => {
   const reasons = texts.map((text) => ({ verdict: 'uncovered', text }));

@@ -375,7 +375,7 @@ export class Coverage {
     const kinds = listed([...new Set(missing.flat())]);
     return missing.length === 0
       ? []
-      : [`new messages of ${kinds} after ${counted(missing.length, 'fault')}`];
+      : [`new messages of ${kinds} after the fault in ${counted(missing.length, 'trial')}`];
   }
 
   #untimed(): string[] {

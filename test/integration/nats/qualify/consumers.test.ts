@@ -5,13 +5,14 @@ import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../../../src/nats/jetstream/consume.js';
 import { Entrances } from '../../../../src/qualify/entrances.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
+import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
 import type { StreamsSummary } from '../../../../src/qualify/run.js';
 import { CALM_WORK } from '../../../../src/qualify/untested.js';
 import { ConsumerReplicas } from '../../../../src/qualify/workloads/consumer-replicas.js';
 import { CONSUMER_KEY, TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { LongPull } from '../../../../src/qualify/workloads/long-pull.js';
 import { onServers } from '../../../support/nats/runs.js';
-import { runHarmed, type Harm } from './harmed.js';
+import { runHarmed, SHOWN, type Harm } from './harmed.js';
 
 /** Whether its pull had waited for this long, which a short one cannot. */
 function cameLate({ pulledMs }: Delivery, ms: number): boolean {
@@ -50,6 +51,7 @@ onServers('consumers of a scenario', () => {
     });
     expect(summary).toMatchObject({ version: '2.9.10', verdict: 'held' });
     expect(summary.notTested).toContain("the consumers' followers");
+    expect(renderStreamsRun(summary, SHOWN)).toMatch(/^held: .*; the scenario has no faults\n/);
   });
 
   it.each<[string, string, Harm]>([
