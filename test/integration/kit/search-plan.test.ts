@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../../src/base/prng.js';
+import type { Exchange } from '../../../src/kit/service/outside/exchanges.js';
 import { HTTP, type TimedStep } from '../../../src/kit/service/proxy/traffic.js';
 import { attemptsAt, lastResort } from '../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../src/kit/service/search/baseline.js';
@@ -352,7 +353,7 @@ it.each<[string, (at: number) => number, boolean]>([
 
 it.each([
   [1, []],
-  [30, ['2 1ms', '3 15ms']],
+  [30, ['2 1ms', '3 15ms', '4 1ms', '4 15ms']],
 ])(
   'signals aim at the later deliveries, and at those that take %i ms to a nak: %j',
   (nakMs, own) => {
@@ -372,7 +373,7 @@ it.each([
       });
     const service = { steps: [...steps('nak', 1, 0, nakMs), ...steps('ack', 2, 500, 120)] };
     const points = pointsOf(baselineOf([], service), 'sigterm').filter(({ at }) => at === 'work');
-    const last = ['8 30ms', '8 60ms', '8 90ms', '8 108ms'];
+    const last = ['8 1ms', '8 30ms', '8 60ms', '8 90ms', '8 108ms'];
     const later = ['6 1ms', '6 30ms', '6 90ms', '6 108ms', '7 60ms', ...last];
     expect(points.map(({ nth, delay }) => `${nth!} ${delay!}`).sort()).toEqual(
       [...own, ...later].sort(),
@@ -691,6 +692,36 @@ describe('with publishes', () => {
     expect(pointsOf(baseline, 'refusePublish').map(({ nth }) => nth)).toContain(1);
   });
 
+  it('so does the only update among creations', () => {
+    const baseline = publishing(inHandlers((at) => (at === 5 ? {} : { createsKey: true })));
+    expect(pointsOf(baseline, 'killAfterPublish').map(({ nth }) => nth)).toContain(6);
+  });
+
+  it('so does the only creation that does not find its key', () => {
+    const creations = inHandlers(() => ({ createsKey: true }));
+    const stored: TimedStep = { ...creations[0]!, kind: 'publishAck', atMs: 112 };
+    const points = pointsOf(publishing([...creations, stored]), 'refusePublish');
+    expect(points).toContainEqual(expect.objectContaining({ nth: 1, response: 'error' }));
+  });
+
+  it('a second publish, a removal or a call of a dependency is a branch', () => {
+    const usual = inHandlers(() => ({}));
+    const { label } = stepsOf(messages).find(({ seq }) => seq === 6)!;
+    const exchanges = [{ dependency: 'fraud', label } as Exchange];
+    const baselines = [
+      publishing([...usual, publish('in.out', 615)]),
+      publishing(inHandlers((at) => (at === 5 ? { removesKey: 'DEL' } : {}))),
+      baselineOf(messages, { exchanges }),
+    ];
+    for (const baseline of baselines)
+      expect(pointsOf(baseline, 'loseAck').map(({ nth }) => nth)).toEqual([3, 6]);
+  });
+
+  it('the last handler gets each moment of a signal', () => {
+    const last = pointsOf(publishing([]), 'sigterm').filter(({ nth }) => nth === 8);
+    expect(last.map(({ delay }) => delay)).toEqual(expect.arrayContaining(['1ms', '10ms']));
+  });
+
   it('a handler that publishes another kind gets a kill before its ack', () => {
     const baseline = publishing(inHandlers((at) => (at === 5 ? { subject: 'in.declined' } : {})));
     expect(pointsOf(baseline, 'killBeforeAck').map(({ nth }) => nth)).toContain(6);
@@ -702,6 +733,7 @@ describe('with publishes', () => {
     ['killAfterAck', [6, 7, 8]],
     ['randomKill', [1, 8]],
     ['sigterm', [8]],
+    ['disconnect', [8]],
   ])('no later write can replace what %s drops, at %j', (fault, places) => {
     const points = pointsOf(publishing(inHandlers(() => ({}))), fault);
     const inWork = points.filter(({ at }) => at !== 'idle').map(({ nth }) => nth);
@@ -1180,7 +1212,12 @@ it('the delays of a usual handler do not aim at a first one that sets something 
     return { subject: 'in.paid', receivedMs: 1_000 * at, ackedMs: 1_000 * at + ms };
   });
   const points = pointsOf(baselineOf(messages), 'disconnect');
-  expect(points.map(({ nth, delay }) => `${nth} + ${delay}`)).toEqual(['2 + 25ms', '2 + 75ms']);
+  expect(points.map(({ nth, delay }) => `${nth} + ${delay}`)).toEqual([
+    '2 + 25ms',
+    '2 + 75ms',
+    '3 + 25ms',
+    '3 + 75ms',
+  ]);
 });
 
 it('a kind that only the ack of another covers gets a point there', () => {
@@ -1229,7 +1266,7 @@ it('equal requests each have the time of their own handler', () => {
     ];
   });
   const points = pointsOf(baselineOf([], { steps: withOccurrences(frames) }), 'disconnect');
-  expect(points.map(({ nth }) => nth)).toEqual([2, 2]);
+  expect(points.map(({ nth }) => nth)).toEqual([2, 2, 3, 3]);
 });
 
 it.each([

@@ -330,7 +330,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   disconnect: row({
     frame: null,
     hits: 'reply',
-    points: inLongHandlers(IN_EACH_HALF),
+    points: inLongHandlers(IN_EACH_HALF, ['last']),
     disconnects: true,
     effect: connection.breakInHandler,
     proof: connection.brokeAtWork,

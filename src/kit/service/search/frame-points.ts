@@ -3,9 +3,10 @@ import { pushAll } from '../../../base/collections.js';
 import { matches } from '../../../verify/selection.js';
 import { INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
+import { otherBranches } from './branches.js';
 import type { FaultTrigger } from './fault-point.js';
 import { absent, HIDDEN, placeIn, type PointFinder } from './goal.js';
-import { byHandler, lastLike, offsetsIn, otherBranches } from './publish-sites.js';
+import { byHandler, lastLike, offsetsIn } from './publish-sites.js';
 import { causeRule, partsOf, sitesIn } from './sites.js';
 
 /** After these, a message does not come again. */
@@ -54,7 +55,8 @@ export function atFrames(
     const isMeant = (step: Step): boolean => !toStream || isStored(step);
     // No work follows the last frame, so it shows no recovery.
     const hasLast = edges.includes('last') && options.recoverWithin === undefined;
-    const goals = baseline.services.flatMap(({ name: service, steps }) => {
+    const goals = baseline.services.flatMap((known) => {
+      const { name: service, steps } = known;
       const causeOf = causeRule(steps, baseline.streams);
       return sitesIn(
         steps.filter((step) => isTriggeredBy(trigger, step)),
@@ -77,8 +79,8 @@ export function atFrames(
                 ats,
                 [places.length - 2, places.length - 3].filter((at) => at >= 0),
               );
-            if (options.recoverWithin === undefined)
-              pushAll(ats, otherBranches(site, ats, steps, baseline));
+            if (FINAL_FRAMES.includes(trigger) && options.recoverWithin === undefined)
+              pushAll(ats, otherBranches(site, ats, known, baseline));
             return {
               points: ats.map((at) => ({ service, ...where, nth: places.at(at)! })),
               ...(path && { path }),

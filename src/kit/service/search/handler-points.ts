@@ -72,7 +72,7 @@ export function inHandlers(spread: Spread, edges: readonly Edge[] = []): PointFi
 }
 
 /** Only in the handlers of NATS messages whose end can be seen, and that are not too quick. */
-export function inLongHandlers(spread: Spread): PointFinder {
+export function inLongHandlers(spread: Spread, edges: readonly Edge[]): PointFinder {
   return (setting) => {
     const { baseline } = setting;
     if (baseline.isOpaque) return HIDDEN;
@@ -80,7 +80,7 @@ export function inLongHandlers(spread: Spread): PointFinder {
       ...service,
       steps: service.steps.filter(({ subscription }) => subscription !== HTTP),
     }));
-    const goals = inHandlers(spread)({ ...setting, baseline: { ...baseline, services } });
+    const goals = inHandlers(spread, edges)({ ...setting, baseline: { ...baseline, services } });
     const long = 'cause' in goals ? [] : goals.filter(({ handler }) => handler?.isQuick === false);
     return long.length > 0
       ? long
@@ -100,13 +100,13 @@ function siteGoals(
       .filter(({ handler }) => at === 0 || handler === undefined || handler.lengthMs >= QUICK_MS)
       .map((goal, nth) => {
         // An empty state lasts for the whole of the first handler, so one moment in it is enough.
-        const own = edges.filter((edge) => at === 0 && (edge === 'last' || nth === 0));
+        const own = edges.filter((edge) => edge === 'last' || (at === 0 && nth === 0));
         return { ...goal, points: [...goal.points, ...atEdges(goal, path, own)], ...path.aim };
       }),
   );
 }
 
-/** A moment of a goal once more, in these handlers. */
+/** The moments of a goal once more, in these handlers. */
 function atEdges({ points, handler }: Goal, path: Path, edges: readonly Edge[]): Point[] {
   const { places, steps, ends, isUnanswered } = path;
   // With one ack for a batch, the goals of batches cover the last one.
@@ -114,8 +114,7 @@ function atEdges({ points, handler }: Goal, path: Path, edges: readonly Edge[]):
   if (handler?.isQuick === true || isBatched || isUnanswered) return [];
   return edges.flatMap((edge) => {
     const nth = places.at(edge === 'first' ? 0 : -1)!;
-    if (points.some((each) => each.nth === nth)) return [];
-    return { ...points.at(edge === 'first' ? 0 : -1), nth };
+    return (edge === 'first' ? points.slice(0, 1) : points).map((each) => ({ ...each, nth }));
   });
 }
 

@@ -10,15 +10,13 @@ import { isAt, partsOf, siteOf, siteText, sitesIn, strayRule, type Site } from '
 
 /** For one handler. */
 const PUBLISHES_MAX = 4;
-/** For one kind of message, beside those that its other points meet. */
-const BRANCHES_MAX = 4;
 
 type Part = Site<TimedStep> & Pick<Goal, 'path'>;
 
 /**
  * Splits a site by the kinds of message that the service was handling, and by their paths: of each
  * consumer and subscription, the one that it finished next. What precedes all messages is a part too,
- * and so are the creations and the removals of keys.
+ * and so is each operation on keys.
  */
 export function byHandler(
   site: Site<TimedStep>,
@@ -38,38 +36,25 @@ export function byHandler(
   const isEarly = earlyRule(steps);
   const keyOf = (step: TimedStep): string =>
     isEarly(step) ? 'start' : handlers.size < 2 ? '' : handlerOf(step);
-  const operationOf = (step: TimedStep): unknown => step.removesKey ?? step.createsKey;
-  // These also stay among the others, so that a handler that writes and removes keeps its length.
-  const ofKeys = partsOf(site, (step) => JSON.stringify([operationOf(step), keyOf(step)])).filter(
-    ({ steps: [first] }) => operationOf(first!) !== undefined,
-  );
-  const parts = [...partsOf(site, keyOf), ...ofKeys].sort(
+  const operationOf = operationRule(steps);
+  const mixed = partsOf(site, keyOf);
+  const ofKeys = partsOf(site, (step) => JSON.stringify([operationOf(step), keyOf(step)]));
+  // A handler that writes a key and removes another has to keep its length.
+  const keepsMixed =
+    ofKeys.length > mixed.length && runsOf(site.steps, steps).length < site.steps.length;
+  const parts = [...(keepsMixed ? mixed : []), ...ofKeys].sort(
     (one, other) => Number(isEarly(one.steps[0]!)) - Number(isEarly(other.steps[0]!)),
   );
   return handlers.size < 2 ? parts : withAims(parts, (step) => ends.get(step) ?? []);
 }
 
-/**
- * Handlers that publish other kinds of subject have taken another branch. Returns the position of the last end of
- * each branch that none of these positions is in.
- */
-export function otherBranches(
-  { steps: own }: Site<TimedStep>,
-  ats: readonly number[],
-  steps: readonly TimedStep[],
-  { streams }: Baseline,
-): number[] {
-  if (isPublishing(own)) return [];
-  const ends = endsAfter(steps);
-  const kinds = new Map<TimedStep | undefined, Set<number>>();
-  const publishes = steps.filter(({ kind }) => kind === 'publish');
-  for (const [nth, site] of sitesIn(publishes, streams).entries())
-    for (const step of site.steps)
-      getOrInsert(kinds, ends.get(step)?.[0], () => new Set()).add(nth);
-  const branches = own.map((end) => [...(kinds.get(end) ?? [])].join());
-  const lasts = new Map(branches.map((branch, at) => [branch, at]));
-  for (const at of ats) lasts.delete(branches[at]!);
-  return [...lasts.values()].slice(0, BRANCHES_MAX);
+/** What a publish does to a key. A creation that finds its key stores nothing, so other code follows it. */
+export function operationRule(steps: readonly TimedStep[]): (step: TimedStep) => string {
+  const stored = new Set(confirmedPublishes(steps).values());
+  return (step) => {
+    if (step.createsKey !== true) return step.removesKey ?? '';
+    return step.kind === 'publishAck' || stored.has(step) ? 'creation' : 'conflict';
+  };
 }
 
 /** The same for the steps that the same kinds and paths of message were in hand for. */

@@ -128,6 +128,6 @@ export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baselin
   return short.length === 0
     ? []
     : [
-        `long refusals and a lost last publish on ${sites} (a NATS request, a timer or a relay publishes there)`,
+        `long refusals and a lost last publish on ${sites} (a NATS request, an ordered consumer, a timer or a relay publishes there)`,
       ];
 }
