@@ -170,7 +170,10 @@ onServers('the readings of a stream', () => {
   });
 
   it('count what they had found when a run ends early', async () => {
-    vi.spyOn(Replicas.prototype, 'expire').mockRejectedValue(new LockstepError('timeout', 'late'));
+    // The second stream that comes to its last check ends the run, so both have been read.
+    vi.spyOn(Replicas.prototype, 'expire')
+      .mockResolvedValueOnce(null)
+      .mockRejectedValue(new LockstepError('timeout', 'late'));
     const streams = [{ config: { name: 'S' }, consumers: ['books'] }, { config: { name: 'T' } }];
     const { summary } = await runHarmed(
       { servers: 1, streams, expect: { stallAtMost: '3s' } },
