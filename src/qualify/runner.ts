@@ -255,11 +255,11 @@ export class Runner {
   ): Promise<Map<string, TestedStream>> {
     const { streams: plans, seed, placeOf } = this.#plan;
     const streams = new Map<string, TestedStream>();
+    const streamNames = plans.map(({ config }) => config.name);
     for (const [position, plan] of plans.entries()) {
       const origins = originsOf(plan.config).map((name) => streams.get(name)!);
       const prng = createPrng(seed).fork(plan.config.name);
       const shared = { admin, inventory, disturbances: this.#disturbances };
-      const streamNames = plans.map(({ config }) => config.name);
       const stream = new TestedStream({ plan, position, origins, prng, streamNames, ...shared });
       await stream.create(this.#signal).catch((error: unknown) => {
         const { code, message, detail } = toErrorData(error);

@@ -231,7 +231,7 @@ export class TestedConsumer implements Client, Changeable {
 
   /** Brings it to the limits that the scenario or an update has set. The next audit reports an excess. */
   async reachLimits(signal: AbortSignal): Promise<void> {
-    const { admin, stream, publisher, configs, mayLackMessages } = this.#context;
+    const { publisher, configs, mayLackMessages } = this.#context;
     const subjects = subjectsFor(this.#context, (message) => this.selects(message));
     const limit = maxOf(
       this.#changes.map((each) => limitOf({ ...this.sent, ...each }, 'max_ack_pending')),
@@ -240,8 +240,7 @@ export class TestedConsumer implements Client, Changeable {
     const publish = (nth = 0): Promise<Published> =>
       publisher.publish(subjects[nth % subjects.length]!, SIZE_MIN);
     const isStored = async ({ seq }: Published): Promise<boolean> =>
-      seq !== null &&
-      (!mayLackMessages() || (await admin.messageAt(stream, seq).catch(() => null)) !== null);
+      seq !== null && (!mayLackMessages() || (await this.#isHeld(seq)));
     const pendingMs = minOf([
       this.#limitsDeliveries ? this.#shortestWaitNs / 1e6 : Infinity,
       ...configs().map((each) => limitOf(each, 'max_age') / 1e6 - CLOCK_SLACK_MS),
@@ -251,6 +250,12 @@ export class TestedConsumer implements Client, Changeable {
     await this.#pendingLimit.reach({ limit, pendingMs, publish, isStored });
     await this.#redeliveryLimits.reach(publish, isStored);
     this.#dueMistakes = due;
+  }
+
+  /** Whether its stream gives the message of this sequence now. */
+  async #isHeld(seq: number): Promise<boolean> {
+    const { admin, stream } = this.#context;
+    return (await admin.messageAt(stream, seq).catch(() => null)) !== null;
   }
 
   /** Before a redelivery, under the settings that it may have. */
@@ -268,11 +273,9 @@ export class TestedConsumer implements Client, Changeable {
       return () => all.slice(from).some(({ hasFailed }) => !hasFailed);
     };
     const mayNotReturn = this.#context.mayLackMessages() || this.#limitsDeliveries;
-    const { admin, stream, configs } = this.#context;
-    const isCopied = async (seq: number): Promise<boolean> =>
-      (await admin.messageAt(stream, seq).catch(() => null)) !== null;
+    const isMirror = originsOf(this.#context.configs()[0]!).length > 0;
     return probesOf(this.#context, probing, {
-      isCopied: originsOf(configs()[0]!).length > 0 ? isCopied : undefined,
+      isCopied: isMirror ? (seq) => this.#isHeld(seq) : undefined,
       selects: (message) => this.selects(message),
       hasGot: (message) => this.#deliveries.deliveredMs(message) > 0,
       ignoreNext: mayNotReturn ? null : ignoreNext,

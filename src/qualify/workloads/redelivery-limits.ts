@@ -55,7 +55,7 @@ export class RedeliveryLimits {
     this.#maxDeliver = maxDeliver;
   }
 
-  /** Call it with each delivery. Returns what a message that is given up gets; undefined: it is none. */
+  /** Call it with each delivery. Returns the worker's mistake if it gives this message up, and else undefined. */
   note(message: Published, { seq, attempt = 1 }: Numbers, isFirst: boolean): Cause | undefined {
     this.#noteReturn(message, seq, attempt);
     const own = this.#givenUp.find((each) => (each.message ?? (isFirst && message)) === message);

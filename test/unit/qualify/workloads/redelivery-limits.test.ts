@@ -25,7 +25,7 @@ it.each<[string, delaysMs: number[], waitMs: number, areFaultsOver: boolean, par
   ['one comes at once', [5, ...Array<number>(10).fill(2_000)], 2_000, true, []],
   ['too few were sent', Array<number>(9).fill(2_000), 2_000, true, []],
   ['faults can have lost them', Array<number>(10).fill(2_000), 2_000, false, []],
-  ['the ack wait is no longer than a pull', Array<number>(10).fill(500), 500, true, []],
+  ['the ack wait is too short to tell', Array<number>(10).fill(500), 500, true, []],
 ])('of the messages with a nak, %s', (_, delaysMs, waitMs, areFaultsOver, parts) => {
   const [limits, ledger] = [new RedeliveryLimits(Infinity), new Ledger(0)];
   for (const delayMs of delaysMs) {
