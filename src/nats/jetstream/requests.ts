@@ -10,6 +10,7 @@ import { whyGivenUp } from '../connect/reconnect.js';
 import type { Settings } from '../connect/settings.js';
 import { forbidden } from './permission-errors.js';
 import { requestTurn } from './load-limits.js';
+import { wrongTypeText } from './wrong-type.js';
 
 /**
  * Errors: originRefused, with the server's error number as detail; timeout; or the reason why
@@ -104,7 +105,8 @@ export function checked(subject: string, answer: unknown): Json {
   const { error } = answer as { readonly error?: Json };
   if (error === undefined) return answer as Json;
   const number = numberOf(error['err_code']);
-  const text = `${subject}: ${plain(String(error['description']))} (${number})`;
+  const description = String(error['description']);
+  const text = `${subject}: ${plain(wrongTypeText(description) ?? description)} (${number})`;
   const status = numberOf(error['code']);
   throw new LockstepError('originRefused', text, { apiError: number, status });
 }
