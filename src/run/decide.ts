@@ -17,9 +17,12 @@ export function decide(
   reasons: readonly { readonly verdict: Verdict }[],
   evidence: readonly Evidence[],
 ): Verdict {
-  const found = new Set(reasons.map(({ verdict }) => verdict));
-  found.add(VERDICTS[decideOn(evidence).outcome]);
-  return PRECEDENCE.find((verdict) => found.has(verdict)) ?? 'held';
+  return gravestOf([...reasons, { verdict: VERDICTS[decideOn(evidence).outcome] }]);
+}
+
+/** Only for reasons: without evidence, `held` means no more than that there is none. */
+export function gravestOf(reasons: readonly { readonly verdict: Verdict }[]): Verdict {
+  return PRECEDENCE.find((verdict) => reasons.some((each) => each.verdict === verdict)) ?? 'held';
 }
 
 /** Evidence that consists of a count. What was found wrong is among the reasons. */

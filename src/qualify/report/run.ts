@@ -7,6 +7,7 @@ import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.
 import { junitKindOf } from '../../report/run-junit.js';
 import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
 import { untestedLines } from '../../report/untested.js';
+import { gravestOf } from '../../run/decide.js';
 import type { Verdict } from '../../run/types.js';
 import { withServerNames, type FaultOutcome } from '../faults.js';
 import { findingsOf, subjectOf } from '../findings.js';
@@ -94,11 +95,15 @@ export function streamsRunJunit(summary: StreamsSummary, replay: string): string
           message: texts.join('; '),
           lines: [...known, replay],
         };
+  const ofRun = problemOf(
+    gravestOf(reasons),
+    reasons.map(({ text }) => text),
+  );
   const cases = [
     ...streams.map((each) =>
       junitCase(each.name, problemOf(each.verdict, each.reasons, knownLines(summary, each.name))),
     ),
-    ...reasons.map(({ verdict, text }) => junitCase('the run', problemOf(verdict, [text]))),
+    ...(ofRun === null ? [] : [junitCase('the run', ofRun)]),
   ];
   const suite = `lockstep run: ${name}, ${serverText(summary)}`;
   return renderJunit({
