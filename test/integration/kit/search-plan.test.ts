@@ -86,6 +86,7 @@ const optionsOf = (...faults: ServiceFault[]): PlanOptions => ({
   seed: 1,
   arm: {},
   needsLaterWork: true,
+  extraPoints: 0,
 });
 const pointsOf = (baseline: Baseline, ...faults: ServiceFault[]): FaultPoint[] =>
   planSearch(baseline, optionsOf(...faults)).trials.map(({ point }) => point);
@@ -1566,6 +1567,69 @@ it('a stream that only a late service uses steps down only during its work', () 
   expect(pointsOf(baseline, 'streamStepDown')).toMatchObject([{ service: 'mail' }]);
 });
 
+describe('the extra points', () => {
+  const drawn = (seed: number): Handled[] => {
+    const prng = createPrng(seed);
+    return Array.from({ length: prng.between('count', 1, 40) }, (_, at) => ({
+      subject: prng.pick('kind', ['in.created', 'in.paid', 'in.sent']),
+      receivedMs: 30 * at,
+      ackedMs: 30 * at + prng.between('time', 1, 25),
+    }));
+  };
+  const acksOf = (points: readonly FaultPoint[]): Set<string> =>
+    new Set(points.map(({ subject, nth }) => `${subject} ${nth}`));
+
+  it.each(['killBeforeAck', 'killAfterAck', 'loseAck'] as const)(
+    'bring %s to each ack, or the plan lists it, for drawn tests',
+    (fault) => {
+      for (let seed = 1; seed <= 50; seed++) {
+        const [messages, extraPoints] = [drawn(seed), seed % 30];
+        const baseline = baselineOf(messages);
+        const { trials, beyondLimit } = planSearch(baseline, { ...optionsOf(fault), extraPoints });
+        const aimed = pointsOf(baseline, fault);
+        const points = trials.map(({ point }) => point);
+        expect(points.slice(0, aimed.length)).toEqual(aimed);
+        for (const isDue of fault === 'killBeforeAck' ? [undefined, true] : [undefined]) {
+          const own = (all: readonly FaultPoint[]): FaultPoint[] =>
+            all.filter(({ dueAtStart }) => dueAtStart === isDue);
+          const left = messages.length - acksOf(own(aimed)).size;
+          expect(own(points.slice(aimed.length)).length).toBe(Math.min(extraPoints, left));
+          expect(acksOf(own([...points, ...beyondLimit])).size).toBe(messages.length);
+        }
+      }
+    },
+  );
+
+  it('lose each publish of a handler, and none of a relay', () => {
+    const messages = work([20, 20], 'serial', () => 0);
+    const lostAt = (afterAckMs: number): number[] => {
+      const publishes = messages.map(({ ackedMs }, at): TimedStep => {
+        const fields = { label: `out ${at}`, subject: 'in.out', atMs: ackedMs + afterAckMs };
+        return { service: 'shop', kind: 'publish', isLost: false, ...fields };
+      });
+      const steps = [...stepsOf(messages), ...publishes].sort((a, b) => a.atMs - b.atMs);
+      const options = { ...optionsOf('losePublish'), extraPoints: 25 };
+      const { trials } = planSearch(baselineOf(messages, { steps }), options);
+      return trials.flatMap(({ point, goal }) => (goal.isExtra === true ? point.nth! : []));
+    };
+    expect([lostAt(-5), lostAt(5)]).toEqual([[1, 2, 4, 5, 6, 7, 8, 9], []]);
+  });
+
+  it('are not tried again at the first message', () => {
+    const baseline = baselineOf(work([20, 20], 'serial'));
+    const { trials } = planSearch(baseline, { ...optionsOf('loseAck'), extraPoints: 25 });
+    const isRepeatedAfter = (proof: Proof): boolean => {
+      const attempts = attemptsAt(trials.at(-1)!, baseline, true);
+      attempts.next();
+      return !attempts.next({ failure: null, proof, trial: { elapsedMs: 1 } } as never).done;
+    };
+    expect([missed('unreached', ''), missed('late', '')].map(isRepeatedAfter)).toEqual([
+      false,
+      true,
+    ]);
+  });
+});
+
 describe('the result', () => {
   function resultOf(
     baseline: Baseline,
@@ -1590,7 +1654,7 @@ describe('the result', () => {
       coverage.add({ trial, proof, arm: {}, failure: null, baseline: null }, goal);
     }
     const lines = resultLines(coverage, 'a server', 0);
-    return { outcome: coverage.decision.outcome, first: lines[0], last: lines.at(-1) };
+    return { outcome: coverage.decision.outcome, first: lines[0], last: lines.at(-1), lines };
   }
   const slow = work([20, 20], 'serial');
   const done = (): Proof => missed('handlerDone', 'it was done');
@@ -1866,8 +1930,8 @@ describe('the result', () => {
       const situation = 'work of the other instances of shop after a kill';
       const baseline = baselineOf(slow, { hasSiblings: true });
       const proof = { ...proved(''), tested: isTested ? [situation] : [] };
-      const { last } = resultOf(baseline, optionsOf('killAfterAck'), () => proof);
-      expect(last!.includes(situation)).toBe(!isTested);
+      const { lines } = resultOf(baseline, optionsOf('killAfterAck'), () => proof);
+      expect(lines.join().includes(situation)).toBe(!isTested);
     },
   );
 
@@ -1931,11 +1995,24 @@ describe('the result', () => {
   });
 
   it('leaves the limits of all searches to one last statement', () => {
-    const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), () => proved(''));
+    const options = { ...optionsOf('killBeforeAck'), extraPoints: 25 };
+    const { last } = resultOf(baselineOf(slow), options, () => proved(''));
     expect(last!.split('; ')).toEqual([
       'not tested: any fault but killBeforeAck',
       "what no search can see (lockstep's docs/search.md#what-the-search-cannot-see)",
     ]);
+  });
+
+  it('sums up the extra points, and names those without room or proof', () => {
+    const options = { ...optionsOf('loseAck'), extraPoints: 5 };
+    const baseline = baselineOf(work([20, 20], 'serial', () => 0));
+    const { outcome, lines, last } = resultOf(baseline, options, ({ nth }) =>
+      nth === 1 ? missed('unreached', '') : proved(''),
+    );
+    expect([outcome, lines[0]]).toEqual(['passed', 'passed at 5 fault points in 0 ms']);
+    expect(lines[2]).toMatch(/^ +loseAck \(shop, 4 extra points\) +each with its proof/);
+    expect(last).toContain('4 fault points at other messages of shop (raise extraPoints)');
+    expect(last).toContain('1 fault point at other messages of shop (their trials tested nothing)');
   });
 
   it('counts two trials that ended at the same point once', () => {

@@ -34,6 +34,8 @@ export class Searches implements Disposable {
       const report = await searchFaults(test, {
         ...this.onOneServer(),
         repeats: 0,
+        // Each test shows what the aimed points find by themselves, unless it asks for these.
+        extraPoints: 0,
         onProgress: () => undefined,
         ...options,
       });

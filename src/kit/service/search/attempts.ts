@@ -38,6 +38,8 @@ export function* attemptsAt(
     };
     if (failure !== null || (shape === null && isHopeless(proof!, goal))) return;
     const isUnreached = proof!.miss === 'unreached';
+    // Any other way leads to an earlier message, which has had this fault.
+    if (goal.isExtra === true && !(isUnreached ? goesByBody : lostRace(proof!, goal))) return;
     if (count >= (trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX))
       point = isAlone ? lastResort(point, proof!) : null;
     // If the size of its request varies, as that of a batch does, the place of an exchange has to do.

@@ -28,6 +28,7 @@ import { repairedKinds } from './duplicates.js';
 import { AFTER_NOTICE } from './effects/rolling-restart.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
+import { extraPointsText } from './extra-points.js';
 import type { FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import { QUICK_MS, type Goal, type Point } from './goal.js';
@@ -101,6 +102,13 @@ export class Coverage {
         ({ trial, isFailure }) => trial.outcome === 'passed' || isFailure || gaps.includes(trial),
       )
       .map(({ trial }) => trial);
+  }
+
+  /** Those of `trials` that met an extra point. */
+  get extraTrials(): Set<Trial> {
+    return new Set(
+      this.#results.flatMap(({ trial, goal }) => (goal?.isExtra === true ? trial : [])),
+    );
   }
 
   get omitted(): readonly OmittedFault[] {
@@ -201,6 +209,7 @@ export class Coverage {
       ...this.#untimed(),
       ...this.#substitutes(),
       ...this.#missedPaths(),
+      ...this.#extraPointsLeftOut(),
       ...(early ? ['the full ack wait'] : []),
       ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),
       ANYTHING_ELSE,
@@ -212,6 +221,11 @@ export class Coverage {
     return (this.#baseline?.services ?? []).filter(
       ({ name }) => !this.#options.ignore.includes(name),
     );
+  }
+
+  /** Without the extra points, which hold no message back for later work. */
+  get #aimed(): Result[] {
+    return this.#results.filter(({ goal }) => goal?.isExtra !== true);
   }
 
   get #tested(): Set<string> {
@@ -307,6 +321,17 @@ export class Coverage {
     return [left.length > faults.length ? `any fault but ${listed(faults)}` : listed(left)];
   }
 
+  #extraPointsLeftOut(): string[] {
+    const missed = this.#unproved.filter(({ goal }) => goal!.isExtra === true);
+    return [
+      ...extraPointsText(this.#plan?.beyondLimit ?? [], 'raise extraPoints'),
+      ...extraPointsText(
+        missed.map(({ trial }) => trial.point!),
+        'their trials tested nothing',
+      ),
+    ];
+  }
+
   #singleReplicas(): string[] {
     if (!this.#options.faults.some((fault) => FAULTS[fault].hits === 'leader')) return [];
     const single = this.#baseline!.streams.flatMap((stream) => {
@@ -357,7 +382,7 @@ export class Coverage {
 
   /** A fault in one handler can harm another. Each goal is a place in the code, so each counts by itself. */
   #kindsSentTooEarly(): string[] {
-    const followed = this.#results.filter(
+    const followed = this.#aimed.filter(
       ({ trial: { point, recoveryMs }, proof }) =>
         proof?.later && !isOutage(point!.fault) && recoveryMs !== null,
     );
@@ -443,7 +468,7 @@ export class Coverage {
 
   #withoutLaterWork(): string[] {
     if (this.#baseline!.isOpaque) return [];
-    const passed = this.#results.filter(({ trial }) => trial.outcome === 'passed' && trial.reached);
+    const passed = this.#aimed.filter(({ trial }) => trial.outcome === 'passed' && trial.reached);
     const followed = new Set(
       passed.flatMap(({ trial, goal }) => (trial.recoveryMs === null ? [] : goal)),
     );
@@ -458,8 +483,9 @@ export class Coverage {
   }
 }
 
-/** Whether the handler was done before even the earliest signal, or an exchange did not come again. */
+/** Whether the point is an extra one, the handler was done before even the earliest signal, or an exchange did not come again. */
 function isExcused({ goal, proof, trial: { point } }: Result): boolean {
+  if (goal?.isExtra === true) return true;
   if (goal?.mayNotRecur === true) return proof?.miss === 'unreached';
   const isEarliest = (point?.delay ?? '1ms') === '1ms';
   return (goal?.handler ?? goal?.path) !== undefined && proof?.miss === 'handlerDone' && isEarliest;

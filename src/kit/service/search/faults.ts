@@ -24,6 +24,7 @@ import {
   atDependencyRequests,
   forOutages,
 } from './exchange-points.js';
+import { atEachEnd, atEachOwedPublish, atEachPublish } from './extra-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { atFrames, FINAL_FRAMES } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -66,6 +67,8 @@ interface Facts {
   /** True: it breaks the connections of a process that goes on running, though it is no outage. */
   readonly disconnects?: true;
   readonly points: PointFinder;
+  /** Those at the frames of each other message. */
+  readonly extraPoints?: PointFinder;
   readonly happens: string;
   /** The observation of its proof, in words. */
   readonly shows: string;
@@ -105,6 +108,7 @@ function killBeforeEnd(at: FaultTrigger, happens: string, finds: string): Search
     frame: { at, passes: false },
     hits: 'process',
     points: alsoDueAtStart(at, atFrames(at, { tries: 1, edges: ['first', 'last'] })),
+    extraPoints: alsoDueAtStart(at, atEachEnd(at)),
     effect: killUntilDue,
     proof: whileDue(ending.endedWithoutTheFrame),
     happens,
@@ -119,6 +123,7 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
     frame: { at, passes: true },
     hits: 'process',
     points: atFrames(at, { tries, edges: FINAL_FRAMES.includes(at) ? ['late', 'last'] : ['last'] }),
+    extraPoints: FINAL_FRAMES.includes(at) ? atEachEnd(at) : atEachPublish,
     effect: kill,
     proof: ending.endedInTime,
     happens: `The service is killed, and its ${frame} arrives.`,
@@ -132,6 +137,7 @@ function lose(at: 'ack' | 'term', frame: string, finds: string): SearchFault {
     frame: { at, passes: false },
     hits: 'reply',
     points: atFrames(at, { tries: 1 }),
+    extraPoints: atEachEnd(at),
     disconnects: true,
     effect: connection.breakConnections,
     proof: connection.brokeWithTheAck,
@@ -167,6 +173,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       atFrames('publish', { tries: 1, toStream: true, edges: ['last'] }),
       alsoDueInHandlers('publish', atFrames('publish', { tries: 1, edges: ['last'] })),
     ),
+    extraPoints: atEachPublish,
     effect: async (on) =>
       await (on.point.refusedFirst === true ? killWhileRefused(on) : killUntilDue(on)),
     proof: (seen, on) =>
@@ -194,6 +201,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'reply', passes: false },
     hits: 'reply',
     points: atFrames('reply', { tries: 1, edges: ['last'] }),
+    extraPoints: atEachEnd('reply'),
     effect: loseReply,
     proof: askedAgain,
     happens: 'A reply or an HTTP response is lost, and the service goes on running.',
@@ -204,6 +212,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'publish', passes: false },
     hits: 'publish',
     points: lastOnlyIfRepeated(atFrames('publish', { tries: 1, toStream: true, edges: ['last'] })),
+    extraPoints: atEachOwedPublish('publish'),
     disconnects: true,
     effect: connection.breakConnections,
     proof: connection.brokeWithTheFrame,
@@ -215,6 +224,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'publishAck', passes: false },
     hits: 'publish',
     points: alsoOnOpenConnection(atFrames('publishAck', { tries: 1, edges: ['last'] })),
+    extraPoints: atEachOwedPublish('publishAck'),
     disconnects: true,
     effect: connection.loseResponse,
     proof: connection.lostTheResponse,

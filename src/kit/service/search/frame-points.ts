@@ -95,7 +95,7 @@ export function atFrames(
 }
 
 /** A server can map a subject to that of a stream, which only the stream's response shows. */
-function storedIn({ streams, services }: Baseline): (step: Step) => boolean {
+export function storedIn({ streams, services }: Baseline): (step: Step) => boolean {
   const acks = services.flatMap(({ steps }) => steps.filter(({ kind }) => kind === 'publishAck'));
   const confirmed = new Set(acks.map(({ subject }) => subject));
   const patterns = streams.flatMap(({ subjects }) => subjects);

@@ -21,6 +21,8 @@ export interface Goal {
   readonly path?: Aim;
   /** It repeats another goal with other messages in flight, or with other instances at work. */
   readonly isRepeat?: boolean;
+  /** Its one point repeats a fault at another message. Without a proof it is named, and prevents no pass. */
+  readonly isExtra?: boolean;
   /** Of a point at an exchange: what recognises it. */
   readonly shape?: Shape;
   /** The same by its words, whatever came before it. */

@@ -5,13 +5,14 @@ import { HTTP } from '../proxy/traffic.js';
 import { backlogGoals } from './backlog.js';
 import type { Baseline } from './baseline.js';
 import { holdsPartOfItsBatch } from './batches.js';
+import { withinLimit } from './extra-points.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { delaysRepeats, FAULTS, isOutage, isOutsideHandlers, leavesMessage } from './faults.js';
 import { FINAL_FRAMES } from './frame-points.js';
 import { goalsWith, type Goal } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { overtakenGoals } from './overtaking.js';
-import { pointKey } from './point-text.js';
+import { pointKey, pointText } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { responseOf } from './responses.js';
 import { numbersOf } from './sends.js';
@@ -29,20 +30,50 @@ export interface PlannedTrial {
 export interface SearchPlan {
   readonly trials: readonly PlannedTrial[];
   readonly omitted: readonly OmittedFault[];
+  /** The extra points for which `extraPoints` has no room. */
+  readonly beyondLimit: readonly FaultPoint[];
 }
+
+type AimedPlan = Omit<SearchPlan, 'beyondLimit'>;
 
 export interface PlanOptions {
   readonly faults: readonly ServiceFault[];
   readonly seed: number;
   readonly arm: ArmOptions;
   readonly needsLaterWork: boolean;
+  readonly extraPoints: number;
 }
 
 /** These take seconds, so they come after all tries of the others. */
 const SLOW = ['dependency', 'network', 'server'];
 
-/** `recoverWithin` adds a check, so it must not cost a point: those that it cannot time come last. */
+/** The extra points come last, since each is less likely to find a bug. */
 export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan {
+  const { trials, omitted } = planAimed(baseline, options);
+  const planned = new Set(trials.map(({ point }) => pointText(point)));
+  const extra = extraTrials(baseline, options).filter(
+    ({ point }) => !planned.has(pointText(point)),
+  );
+  const taken = withinLimit(extra, options.extraPoints);
+  const beyondLimit = extra.filter((trial) => !taken.has(trial)).map(({ point }) => point);
+  return { trials: [...trials, ...taken], omitted, beyondLimit };
+}
+
+/** They hold no message back, so they need not leave work to time. */
+function extraTrials(baseline: Baseline, options: PlanOptions): PlannedTrial[] {
+  const setting = { baseline, options: untimed(options.arm), prng: createPrng(options.seed) };
+  return options.faults.flatMap((fault) => {
+    const goals = FAULTS[fault].extraPoints?.(setting) ?? [];
+    return ('cause' in goals ? [] : goals).map((goal) => ({
+      point: withSiblings({ fault, ...goal.points[0] }, baseline, options),
+      goal,
+      isUntimed: true,
+    }));
+  });
+}
+
+/** `recoverWithin` adds a check, so it must not cost a point: those that it cannot time come last. */
+function planAimed(baseline: Baseline, options: PlanOptions): AimedPlan {
   const plan = planRounds(baseline, options);
   if (options.arm.recoverWithin === undefined) return plan;
   const { trials, omitted } = planRounds(baseline, { ...options, arm: untimed(options.arm) });
@@ -78,7 +109,7 @@ export function untimed({ recoverWithin: _, ...others }: ArmOptions): ArmOptions
 }
 
 /** Every quick goal is tried at one point before any is tried at another. */
-function planRounds(baseline: Baseline, options: PlanOptions): SearchPlan {
+function planRounds(baseline: Baseline, options: PlanOptions): AimedPlan {
   const setting = { baseline, options: options.arm, prng: createPrng(options.seed) };
   const rounds: (PlannedTrial & { readonly round: number })[] = [];
   const omitted: OmittedFault[] = [];
@@ -102,11 +133,9 @@ function planRounds(baseline: Baseline, options: PlanOptions): SearchPlan {
         const keepsOrder = goal.path !== undefined && needsNoHold(fault, options);
         const given = { fault, ...where, ...(keepsOrder && { hold: 0 }) };
         const point = given.hold === undefined ? withHold(given, baseline) : given;
-        // Another instance would hide that the one that was hit has stopped working.
-        const isAlone = options.needsLaterWork && hasSiblings(point, baseline) && !isForTeam(point);
         rounds.push({
           round: isSlow(fault) || awaitsTimeOut(point) ? Number.MAX_SAFE_INTEGER : round,
-          point: isAlone ? { ...point, alone: point.alone ?? true } : point,
+          point: withSiblings(point, baseline, options),
           goal,
         });
       }
@@ -114,6 +143,12 @@ function planRounds(baseline: Baseline, options: PlanOptions): SearchPlan {
   }
   rounds.sort((one, other) => one.round - other.round);
   return { trials: withoutRepeats(rounds), omitted };
+}
+
+/** Another instance would hide that the one that was hit has stopped working. */
+function withSiblings(point: FaultPoint, baseline: Baseline, options: PlanOptions): FaultPoint {
+  const isAlone = options.needsLaterWork && hasSiblings(point, baseline) && !isForTeam(point);
+  return isAlone ? { ...point, alone: point.alone ?? true } : point;
 }
 
 /** A message that waits would take another place among redeliveries and in a batch. But some trials need later work. */

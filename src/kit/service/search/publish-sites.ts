@@ -84,7 +84,7 @@ function withAims(
 }
 
 /** Whether a step precedes all messages. */
-function earlyRule(steps: readonly TimedStep[]): (step: TimedStep) => boolean {
+export function earlyRule(steps: readonly TimedStep[]): (step: TimedStep) => boolean {
   const fromMs = inputsIn(steps)[0]?.atMs ?? 0;
   return ({ atMs }) => atMs < fromMs;
 }
@@ -255,7 +255,7 @@ export function areForRepeated(point: Point, { services }: Baseline, count: numb
     .every((step) => ends.get(step)?.every(comesAgain) === true);
 }
 
-function comesAgain({ stream, subscription }: TimedStep): boolean {
+export function comesAgain({ stream, subscription }: TimedStep): boolean {
   return stream !== undefined || subscription === HTTP;
 }
 

@@ -1,5 +1,5 @@
 /** The text of a search in which the test threw no error: a pass, or why it is none. */
-import { getOrInsert, groupBy } from '../../../base/collections.js';
+import { getOrInsert, groupBy, maxOf } from '../../../base/collections.js';
 import { counted, duration, printable, table } from '../../../base/text.js';
 import { untestedLines } from '../../../report/untested.js';
 import type { Coverage } from './coverage.js';
@@ -24,13 +24,18 @@ export function resultLines(coverage: Coverage, server: string, elapsedMs: numbe
   const passed = Array.from(byPoint.values(), ([first]) => first!);
   const points = passed.map(({ point }) => point!);
   const repeats = trials.length - passed.length;
+  const { extraTrials } = coverage;
+  const rows = [
+    ...passed
+      .filter((trial) => !extraTrials.has(trial))
+      .map((trial) => rowOf(trial, labelAmong(trial.point!, points))),
+    ...extraRows(passed.filter((trial) => extraTrials.has(trial))),
+  ];
   const isPass = coverage.decision.outcome === 'passed';
   const head = `${isPass ? 'passed' : 'the test did not fail'} at ${counted(passed.length, 'fault point')} in ${duration(elapsedMs)}`;
   return [
     ...(isPass ? [] : undecidedLines(coverage)),
-    ...(passed.length === 0
-      ? []
-      : [head, ...table(passed.map((trial) => rowOf(trial, labelAmong(trial.point!, points))))]),
+    ...(passed.length === 0 ? [] : [head, ...table(rows)]),
     ...(repeats > 0 ? [`${counted(repeats, 'other trial')} met one of these points again`] : []),
     ...slowRecoveryLines(passed),
     ...omissionLines(coverage.omitted),
@@ -52,6 +57,20 @@ function rowOf(
     ...(exits === 0 ? [] : [`exited ${counted(exits, 'time')}`]),
   ];
   return ['', printable(label), `${facts[0]!}; ${facts.slice(1).join(', ')}`];
+}
+
+/** One for each fault and service. `trials` in the report has each by itself. */
+function extraRows(passed: readonly Trial[]): string[][] {
+  const groups = groupBy(passed, ({ point }) => `${point!.fault} (${point!.service!}`);
+  return Array.from(groups, ([head, own]) => {
+    const times = own.flatMap(({ recoveryMs }) => recoveryMs ?? []);
+    const work =
+      times.length === 0
+        ? 'no later work was seen'
+        : `worked again in ${times.length}, after up to ${duration(maxOf(times))}`;
+    const label = `${head}, ${counted(own.length, 'extra point')})`;
+    return ['', printable(label), `each with its proof; ${work}`];
+  });
 }
 
 /** It is no failure, but easy to miss at the end of a row. */

@@ -39,6 +39,11 @@ export interface SearchOptions extends ArmOptions {
   readonly ignore?: readonly string[];
   /** How often a failed trial is repeated. No repeat starts after 20 s of repeats, or after a trial of a minute. Default 3. */
   readonly repeats?: number;
+  /**
+   * The quick faults at acks, terms, replies and publishes come at each message of the test. This limits
+   * those extra points, for each fault and service. Default 25.
+   */
+  readonly extraPoints?: number;
   /** Determines the moments of the random kills. Default 1. */
   readonly seed?: number;
   /** The time limit of each trial. Default 5m. */
@@ -76,6 +81,7 @@ export const SEARCH_OPTIONS = [
   'except',
   'ignore',
   'repeats',
+  'extraPoints',
   'seed',
   'trialTimeout',
   'laterWork',
@@ -121,6 +127,7 @@ export class Search {
       except = [],
       ignore = [],
       repeats = 3,
+      extraPoints = 25,
       seed = 1,
       trialTimeout: timeout = '5m',
       laterWork,
@@ -157,6 +164,7 @@ export class Search {
       seed: parseCount('search: seed', seed, { min: 0 }),
       arm,
       needsLaterWork,
+      extraPoints: parseCount('search: extraPoints', extraPoints, { min: 0 }),
     };
   }
 

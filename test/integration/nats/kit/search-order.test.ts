@@ -51,6 +51,26 @@ onServers('the order and the pace of a test', () => {
       );
     });
 
+    it.each([
+      ['confirms one first', 'killAfterAck'],
+      ['counts one again', 'killBeforeAck'],
+      ['ignores the error of one', 'losePublish'],
+    ] as const)('a service that %s fails at an extra point of %s', async (MISTAKE, fault) => {
+      const ids = 'abcdefghi'.split('');
+      const test: SearchedTest = async ({ nats }) => {
+        const jobs = await nats.stream(JOBS);
+        await nats.stream({ name: 'RESULTS', subjects: ['results'] });
+        const env = { MISTAKE, BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await jobs.publish(ids.map((body) => ({ subject: 'jobs.a', body })));
+        await nats.settled();
+        const books = readFileSync(env.BOOKS, 'utf8').trim().split('\n');
+        expect(books.filter((id) => id === 'f')).toEqual(['f']);
+      };
+      const { verdict, failure } = await searches.search(test, { only: [fault], extraPoints: 25 });
+      expect([verdict, failure?.point]).toMatchObject(['violated', { fault, hold: 0 }]);
+    });
+
     it.each(['every', 'its own pauses'])(
       'the later messages of a test with %s overtake a redelivery',
       async (pace) => {

@@ -377,6 +377,7 @@ onServers('the search', () => {
     { ignore: 'postgres' },
     { ignore: [1] },
     { repeats: -1 },
+    { extraPoints: 'all' },
     { redelivery: 'soon' },
     { faults: [] },
   ])('refuses %j', async (options) => {

@@ -1,0 +1,97 @@
+/**
+ * The other points stand for the messages that look alike. But a body or a state can lead one of those to other
+ * code, and nothing outside the service need show that. So the quick faults come at each remaining frame too.
+ */
+import { groupBy } from '../../../base/collections.js';
+import { counted } from '../../../base/text.js';
+import type { TimedStep } from '../proxy/traffic.js';
+import type { FaultPoint, FaultTrigger } from './fault-point.js';
+import { isTriggeredBy, storedIn } from './frame-points.js';
+import type { Goal, PointFinder } from './goal.js';
+import { comesAgain, earlyRule, endsAfter } from './publish-sites.js';
+import { sitesIn, type Site } from './sites.js';
+
+/** Makes the test of whether a step of one site gets a point. */
+type Rule = (site: Site<TimedStep>) => (step: TimedStep) => boolean;
+
+type Setting = Parameters<PointFinder>[0];
+
+/** At each ack, term or reply that finishes a message. */
+export function atEachEnd(trigger: FaultTrigger): PointFinder {
+  return atEach(trigger, () => () => (step) => step.handling !== undefined);
+}
+
+/** At each publish of a handler. */
+export const atEachPublish: PointFinder = atEach('publish', (steps) => {
+  const ends = endsAfter(steps);
+  return () => (step) => ends.has(step);
+});
+
+/**
+ * At each publish to a stream that a service may not drop. A relay may leave its retry to later work, and a NATS
+ * request may get an error as its reply, which a test need not accept at the last one.
+ */
+export function atEachOwedPublish(trigger: 'publish' | 'publishAck'): PointFinder {
+  return atEach(trigger, (steps, { baseline }) => {
+    const [ends, isEarly, isStored] = [endsAfter(steps), earlyRule(steps), storedIn(baseline)];
+    return ({ steps: own }) => {
+      if (!own.every((step) => ends.has(step) || isEarly(step))) return () => false;
+      const last = ends.get(own.at(-1)!)?.[0];
+      return (step) =>
+        isStored(step) && ends.get(step)?.every((end) => comesAgain(end) || end !== last) === true;
+    };
+  });
+}
+
+/** No message is held back, so that all come in the order of the trial without a fault. */
+function atEach(
+  trigger: FaultTrigger,
+  ruleFor: (steps: readonly TimedStep[], setting: Setting) => Rule,
+): PointFinder {
+  return (setting) =>
+    setting.baseline.services.flatMap(({ name: service, steps }) => {
+      const rule = ruleFor(steps, setting);
+      const frames = steps.filter((step) => isTriggeredBy(trigger, step));
+      return sitesIn(frames, setting.baseline.streams).flatMap((site) => {
+        const isMeant = rule(site);
+        return site.steps.flatMap((step, at): Goal[] =>
+          isMeant(step)
+            ? [
+                {
+                  points: [{ service, ...site.where, nth: site.places[at]!, hold: 0 }],
+                  isExtra: true,
+                },
+              ]
+            : [],
+        );
+      });
+    });
+}
+
+/** Up to `most` for each fault, kind of trial and service. If there are more, they are spread over all. */
+export function withinLimit<Trial extends { readonly point: FaultPoint }>(
+  trials: readonly Trial[],
+  most: number,
+): Set<Trial> {
+  const groups = groupBy(trials, ({ point: { fault, service, dueAtStart } }) =>
+    JSON.stringify([fault, service, dueAtStart]),
+  );
+  return new Set(
+    [...groups.values()].flatMap((own) => {
+      const length = Math.min(most, own.length);
+      return Array.from(
+        { length },
+        (_, at) => own[Math.floor(((at + 0.5) * own.length) / length)]!,
+      );
+    }),
+  );
+}
+
+/** Extra points that no trial has proved, in words. */
+export function extraPointsText(points: readonly FaultPoint[], why: string): string[] {
+  return Array.from(
+    groupBy(points, ({ service }) => service!),
+    ([service, { length }]) =>
+      `${counted(length, 'fault point')} at other messages of ${service} (${why})`,
+  );
+}
