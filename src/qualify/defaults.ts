@@ -3,13 +3,18 @@
  * change decides nothing, but a stream that is created after the upgrade behaves differently.
  */
 import { groupBy } from '../base/collections.js';
-import type { Json } from '../base/json.js';
+import { numberOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { duration } from '../base/text.js';
 import { DURATION_KEYS } from '../nats/jetstream/config-keys.js';
 import { namesText } from './untested.js';
 
-const DURATIONS: readonly string[] = [...DURATION_KEYS, 'ack_wait', 'inactive_threshold'];
+const DURATIONS: readonly string[] = [
+  ...DURATION_KEYS,
+  'ack_wait',
+  'inactive_threshold',
+  'max_expires',
+];
 
 /** A stream or a consumer, as the servers confirmed its creation. */
 export interface Created {
@@ -20,7 +25,8 @@ export interface Created {
   readonly answer: Json;
 }
 
-type Value = string | number | boolean;
+/** Null: it is not set. */
+type Value = string | number | boolean | null;
 
 export interface ChangedDefault extends Pick<Created, 'stream' | 'consumer'> {
   readonly key: string;
@@ -28,20 +34,23 @@ export interface ChangedDefault extends Pick<Created, 'stream' | 'consumer'> {
   readonly new: Value;
 }
 
-/** Of the plain values that both versions report. */
+/** Of the plain values that both versions report, and of the limits that only one has. */
 export function changedDefaults(
   old: readonly Created[],
   next: readonly Created[],
 ): ChangedDefault[] {
   const answers = new Map(old.map(({ request, answer }) => [request, answer]));
-  const changes = next.flatMap(({ stream, consumer, request, answer }) =>
-    Object.entries(answer).flatMap(([key, value]) => {
-      const before = answers.get(request)?.[key];
+  const changes = next.flatMap(({ stream, consumer, request, answer }) => {
+    const earlier = answers.get(request);
+    return Object.keys(earlier ? { ...earlier, ...answer } : {}).flatMap((key) => {
+      const [before = null, value = null] = [earlier![key], answer[key]];
       // Each run has its own.
       if (key === 'deliver_subject' || !isValue(before) || !isValue(value)) return [];
-      return before === value ? [] : { stream, consumer, key, old: before, new: value };
-    }),
-  );
+      // Servers leave out a limit that is off, and a version a feature that it lacks.
+      const isKnown = (before !== null && value !== null) || numberOf(before ?? value) > 0;
+      return before === value || !isKnown ? [] : { stream, consumer, key, old: before, new: value };
+    });
+  });
   return [...new Map(changes.map((each) => [JSON.stringify(each), each])).values()];
 }
 
@@ -58,10 +67,10 @@ export function defaultLines(changes: readonly ChangedDefault[]): string[] {
 }
 
 function isValue(value: unknown): value is Value {
-  return ['string', 'number', 'boolean'].includes(typeof value);
+  return value === null || ['string', 'number', 'boolean'].includes(typeof value);
 }
 
 function valueText(key: string, value: Value): string {
   const isDuration = DURATIONS.includes(key) && typeof value === 'number' && value > 0;
-  return isDuration ? duration(value / 1e6, 0) : plain(String(value));
+  return isDuration ? duration(value / 1e6, 0) : plain(String(value ?? 'none'));
 }

@@ -20,11 +20,20 @@ it('names each changed default once, with all that have it', () => {
 });
 
 it.each<[string, Created]>([
-  ['a key that only one version has', created('A', { compression: 'none' })],
+  ['a feature that only one version has', created('A', { compression: 'none' })],
   ['the metadata of the servers', created('A', { metadata: { '_nats.ver': '2' } })],
   ['the inbox of a run', created('A', { deliver_subject: '_INBOX.b' })],
   ['another configuration', { ...created('A', { max_msgs: 5 }), request: 'other' }],
 ])('%s is no changed default', (_, next) => {
   const answer = { max_msgs: -1, metadata: { '_nats.ver': '1' }, deliver_subject: '_INBOX.a' };
   expect(changedDefaults([created('A', answer)], [next])).toEqual([]);
+});
+
+it('names a limit that only one version sets', () => {
+  const [without, limited] = [[created('A', {}, 'c')], [created('A', { max_batch: 100 }, 'c')]];
+  const changes = [...changedDefaults(without, limited), ...changedDefaults(limited, without)];
+  expect(defaultLines(changes)).toEqual([
+    'changed default: max_batch from none to 100, in c of A',
+    'changed default: max_batch from 100 to none, in c of A',
+  ]);
 });
