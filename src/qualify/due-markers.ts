@@ -1,12 +1,12 @@
 /** A stream writes a delete marker when `max_age` removes the last message of a subject, and none when that marker expires. */
 import { countsBy, groupBy, maxOf, minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { discardsOld } from '../verify/retention.js';
 import { isQueue } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Published } from './ledger.js';
 import { EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
+import { mayHaveFilledWithMarkers } from './reach.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 
@@ -16,20 +16,19 @@ const REPEATS_MIN = 2;
 type Stream = Pick<TestedStream, 'ledger' | 'markers' | 'periods' | 'releasedMs' | 'subjectOf'>;
 
 /**
- * A marker can be gone before anybody reads it, but it has taken a sequence. So a replica needs one beside
- * those of the acknowledged messages for each subject whose only message has expired.
+ * A marker can be gone before anybody reads it, but it has taken a sequence. So for each subject whose only
+ * message has expired, a replica needs a marker that was read, or a sequence of which nothing is known.
  */
 export function missingMarkers(
   stream: Stream,
   copies: readonly ReportedCopy[],
   disturbances: Pick<Disturbances, 'mayRepeat'>,
 ): Obstacle[] {
-  const { ledger, releasedMs, subjectOf } = stream;
+  const { ledger, markers, releasedMs, subjectOf } = stream;
   const all = stream.periods(Infinity);
-  const onlyAges = all.every(
-    (each) => writesMarkers(each) && !discardsOld(each.facts) && !isQueue(each.facts.config),
-  );
-  if (!onlyAges) return [];
+  const onlyAges = all.every((each) => writesMarkers(each) && !isQueue(each.facts.config));
+  if (!onlyAges || mayHaveFilledWithMarkers(all, ledger.messages, subjectOf)) return [];
+  const marked = new Set(Array.from(markers.values(), ({ subject }) => subject));
   const agesMs = all.map(({ facts }) => facts.maxAgeMs || Infinity);
   const [shortestMs, longestMs] = [minOf(agesMs), maxOf(agesMs) + EXPIRY_GRACE_MS];
   const counts = countsBy(ledger.messages, subjectOf);
@@ -37,6 +36,7 @@ export function missingMarkers(
     (each): each is Published & { seq: number } =>
       each.seq !== null &&
       counts.get(subjectOf(each)) === 1 &&
+      !marked.has(subjectOf(each)!) &&
       each.sentMs + shortestMs < Date.now() &&
       releasedMs(each.seq, each) === Infinity &&
       // A server that starts may drop expired messages without a marker.
@@ -46,7 +46,9 @@ export function missingMarkers(
     const gone = expired.filter(({ seq }) => seq <= before.last && !held.has(seq));
     if (gone.length === 0 || upTo < Infinity) return [];
     const first = minOf(gone.map(({ seq }) => seq));
-    const taken = [...ledger.acknowledged].filter((seq) => seq > first && seq <= after.last);
+    const taken = [...new Set([...ledger.acknowledged, ...markers.keys()])].filter(
+      (seq) => seq > first && seq <= after.last,
+    );
     const amount = gone.length - Math.max(0, after.last - first - taken.length);
     if (amount <= 0) return [];
     const text = `${server} has emptied ${counted(amount, 'subject')} by max_age without a delete marker`;

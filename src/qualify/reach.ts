@@ -29,3 +29,13 @@ export function mayHaveOverflowed(
         (exceeds(sent.length, facts.maxMessages) || exceeds(bytes, facts.maxBytes))),
   );
 }
+
+/** By `max_msgs` or `max_bytes`, if each message also leaves a delete marker. */
+export function mayHaveFilledWithMarkers(
+  periods: readonly LimitPeriod[],
+  sent: readonly Published[],
+  subjectOf: (message: Published) => string | null,
+): boolean {
+  const whole = periods.map((each) => ({ ...each, facts: { ...each.facts, maxPerSubject: 0 } }));
+  return mayHaveOverflowed(whole, [...sent, ...sent], subjectOf);
+}

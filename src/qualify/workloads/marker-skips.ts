@@ -3,9 +3,9 @@
  * briefly to be awaited, so it is skipped if the consumer went past it while its stream had to hold it.
  */
 import { groupBy, minOf } from '../../base/collections.js';
-import { discardsOld } from '../../verify/retention.js';
-import { factsOfConfig, isQueue, limitOf, originsOf } from '../config.js';
+import { isQueue, limitOf, originsOf } from '../config.js';
 import { CLOCK_SLACK_MS, markerLivesMs } from '../limits.js';
+import { mayHaveFilledWithMarkers } from '../reach.js';
 import { windowOf } from '../sightings.js';
 import type { Jump } from './passes.js';
 import type { Context, Seen } from './workload.js';
@@ -22,10 +22,11 @@ export function skippedMarkers(
   jumps: readonly Jump[],
 ): number[] {
   const { configs, periods, ledger, subjectOf, releasedMs, mayForgetAck, disturbances } = stream;
-  const mayDropAny = configs().some(
-    (each) => isQueue(each) || originsOf(each).length > 0 || discardsOld(factsOfConfig(each)),
-  );
-  if (markers.size === 0 || mayDropAny) return [];
+  if (markers.size === 0) return [];
+  const mayDropAny =
+    configs().some((each) => isQueue(each) || originsOf(each).length > 0) ||
+    mayHaveFilledWithMarkers(periods(), ledger.messages, subjectOf);
+  if (mayDropAny) return [];
   const agesMs = configs().map((each) => limitOf(each, 'max_age') / 1e6);
   const lifeMs = minOf([...agesMs, ...markerLivesMs(periods(), null)]);
   const seqs = [...markers.keys()].sort((one, other) => one - other);

@@ -21,6 +21,13 @@ function streamOf(subjects: string, config: Json = {}, releasedMs = Infinity): S
   };
 }
 
+/** They follow the messages. */
+function withMarkers(stream: Stream, subjects: string): Stream {
+  for (const [at, subject] of subjects.split('').entries())
+    stream.markers.set(stream.ledger.messages.length + at + 1, { subject, storedMs: 0 });
+  return stream;
+}
+
 it.each<[string, Stream, last: number, hadCrash: boolean, missing: number[]]>([
   ['a sequence for each marker', streamOf('abc'), 6, false, []],
   ['one too few', streamOf('abc'), 5, false, [1]],
@@ -28,6 +35,10 @@ it.each<[string, Stream, last: number, hadCrash: boolean, missing: number[]]>([
   ['none, around a crash', streamOf('abc'), 3, true, []],
   ['none, for a subject with several messages', streamOf('aa'), 2, false, []],
   ['none, under max_msgs', streamOf('abc', { max_msgs: 1 }), 3, false, []],
+  ['none, far from max_msgs', streamOf('abc', { max_msgs: 6 }), 3, false, [3]],
+  ['a marker for each', withMarkers(streamOf('abcdd'), 'abc'), 8, false, []],
+  ['markers for another subject', withMarkers(streamOf('abcdd'), 'add'), 8, false, [2]],
+  ['those, and one that nobody read', withMarkers(streamOf('abcdd'), 'add'), 9, false, [1]],
   ['none, in a queue', streamOf('abc', { retention: 'interest' }), 3, false, []],
   ['none, after a purge', streamOf('abc', {}, 1), 3, false, []],
 ])('an emptied stream has %s', (_, stream, last, hadCrash, missing) => {
