@@ -17,6 +17,7 @@ import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
+import { mayHaveOverflowed } from '../reach.js';
 import { countedParts, proven, shareOf, THOUSANDTHS, type Obstacle } from '../symptoms.js';
 import {
   DELIVERIES_UNREACHED,
@@ -30,8 +31,9 @@ import { ConsumerReplicas, stateOf } from './consumer-replicas.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { LongPull, type Probe } from './long-pull.js';
 import { skippedMarkers } from './marker-skips.js';
+import { OpenMessages } from './open-messages.js';
 import { Passes } from './passes.js';
-import { PendingLimit } from './pending-limit.js';
+import { PendingLimit, type Excess } from './pending-limit.js';
 import { FOR_THE_DELIVERY, probesOf, subjectsFor, type Probing } from './probes.js';
 import { RedeliveryLimits, type Cause } from './redelivery-limits.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
@@ -93,6 +95,7 @@ export class TestedConsumer implements Client, Changeable {
   readonly #passes = new Passes();
   readonly #redeliveryLimits: RedeliveryLimits;
   readonly #pendingLimit = new PendingLimit();
+  readonly #openMessages: OpenMessages;
   /** By reading: the result of `newestMsOf`. */
   readonly #newestMs = new Map<Seen['held'], number>();
   /** Null: nobody pulls, or it takes no such pull. */
@@ -116,6 +119,13 @@ export class TestedConsumer implements Client, Changeable {
     this.#context = context;
     this.#title = `its consumer ${name}`;
     this.#group = new ConsumerReplicas(name, this.#title, context);
+    // No update raises the limit.
+    this.#openMessages = new OpenMessages(
+      this.#pendingLimitAfter({}),
+      (message, seq, atMs) =>
+        atMs < Math.min(message.sentMs + this.#pendingMs, context.releasedMs(seq, message)) &&
+        !context.mayForgetAck(message.sentMs, atMs),
+    );
   }
 
   /** Its configuration, as it is in every run. */
@@ -124,7 +134,7 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   get untested(): string[] {
-    const isPendingSet = limitOf(this.sent, 'max_ack_pending') < Infinity;
+    const isPendingSet = this.#pendingLimitAfter({}) < Infinity;
     return [
       this.#longPull?.hasSkipped === true && `${WAITING_PULL}${this.name}`,
       this.#limitsDeliveries && !this.#redeliveryLimits.isReached && `${CONSUMER_KEY}max_deliver`,
@@ -231,25 +241,42 @@ export class TestedConsumer implements Client, Changeable {
 
   /** Brings it to the limits that the scenario or an update has set. The next audit reports an excess. */
   async reachLimits(signal: AbortSignal): Promise<void> {
-    const { publisher, configs, mayLackMessages } = this.#context;
+    const { publisher, mayLackMessages } = this.#context;
     const subjects = subjectsFor(this.#context, (message) => this.selects(message));
-    const limit = maxOf(
-      this.#changes.map((each) => limitOf({ ...this.sent, ...each }, 'max_ack_pending')),
-    );
+    const limit = maxOf(this.#changes.map((each) => this.#pendingLimitAfter(each)));
     if (subjects.length === 0 || (limit === Infinity && !this.#limitsDeliveries)) return;
     const publish = (nth = 0): Promise<Published> =>
       publisher.publish(subjects[nth % subjects.length]!, SIZE_MIN);
     const isStored = async ({ seq }: Published): Promise<boolean> =>
       seq !== null && (!mayLackMessages() || (await this.#isHeld(seq)));
-    const pendingMs = minOf([
-      this.#limitsDeliveries ? this.#shortestWaitNs / 1e6 : Infinity,
-      ...configs().map((each) => limitOf(each, 'max_age') / 1e6 - CLOCK_SLACK_MS),
-    ]);
     const due = this.#dueMistakes.splice(0);
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
-    await this.#pendingLimit.reach({ limit, pendingMs, publish, isStored });
+    await this.#pendingLimit.reach({ limit, pendingMs: this.#pendingMs, publish, isStored });
     await this.#redeliveryLimits.reach(publish, isStored);
     this.#dueMistakes = due;
+  }
+
+  /** Its own `max_ack_pending` with these changes, or else that of its stream's `consumer_limits`. */
+  #pendingLimitAfter(changes: Json): number {
+    const own = { ...this.sent, ...changes };
+    const inherited = objectOf(this.#context.configs()[0]!['consumer_limits']);
+    return limitOf(numberOf(own['max_ack_pending']) === 0 ? inherited : own, 'max_ack_pending');
+  }
+
+  /** How long after its publish a message can stop being pending, because it has expired or is used up. */
+  get #pendingMs(): number {
+    return minOf([
+      this.#limitsDeliveries ? this.#shortestWaitNs / 1e6 : Infinity,
+      ...this.#context.configs().map((each) => limitOf(each, 'max_age') / 1e6 - CLOCK_SLACK_MS),
+    ]);
+  }
+
+  /** A copy, and a stream that has been full, can lose any open message. */
+  get #excessInLoad(): Excess | null {
+    const { configs, periods, ledger, subjectOf } = this.#context;
+    const { excess } = this.#openMessages;
+    if (excess === null || originsOf(configs()[0]!).length > 0) return null;
+    return mayHaveOverflowed(periods(), ledger.messages, subjectOf) ? null : excess;
   }
 
   /** Whether its stream gives the message of this sequence now. */
@@ -301,7 +328,9 @@ export class TestedConsumer implements Client, Changeable {
     this.#passes.noteAttempt(delivery.seq, delivery.attempt ?? 1, sinceMs);
     const isFirst = this.#deliveries.add(message, delivery, Date.now());
     const ofLimit = this.#redeliveryLimits.note(message, delivery, isFirst);
+    if (isFirst) this.#openMessages.add(message, delivery.seq, Date.now());
     const ack = (): void => {
+      this.#openMessages.close(message);
       const confirm = this.#deliveries.ack(message, Date.now());
       void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
     };
@@ -322,7 +351,7 @@ export class TestedConsumer implements Client, Changeable {
       return delivery.nak();
     }
     this.#ignoredUntilMs = Date.now() + WAIT_NS_MAX / 1e6;
-    if (isFirst && isCalm) this.#redeliveryLimits.noteIgnored(message, delivery, waitMs);
+    this.#redeliveryLimits.noteIgnored(message, delivery, waitMs, isFirst && isCalm);
   }
 
   #isAfterFaults({ sentMs }: Published): boolean {
@@ -397,7 +426,7 @@ export class TestedConsumer implements Client, Changeable {
     const wrong = [
       ...this.#deliveries.audit(this.#title, excuses, seen),
       ...this.#redeliveryLimits.obstacles(this.#title),
-      ...this.#pendingLimit.obstacles(this.#title),
+      ...this.#pendingLimit.obstacles(this.#title, this.#excessInLoad),
     ];
     return wrong.map((each) => ({ ...each, consumer: this.name }));
   }

@@ -19,11 +19,16 @@ const WATCHED = { withinMs: 2 * PULL_MS, everyMs: 5 };
 
 export interface Crowd {
   readonly limit: number;
-  /** How long after its publish a message can stop being pending, because it has expired or is used up. */
+  /** How long after its publish a message is sure to stay pending. */
   readonly pendingMs: number;
   /** A message for this consumer. */
   readonly publish: (nth: number) => Promise<Published>;
   readonly isStored: (message: Published) => Promise<boolean>;
+}
+
+export interface Excess {
+  readonly limit: number;
+  readonly pending: number;
 }
 
 export class PendingLimit {
@@ -33,7 +38,7 @@ export class PendingLimit {
   #fromMs = Infinity;
   /** Each with the time of its first delivery, and the acknowledgement of its latest. */
   readonly #delayed = new Map<Published, { readonly atMs: number; readonly ack: () => void }>();
-  #excess: { readonly limit: number; readonly pending: number } | null = null;
+  #excess: Excess | null = null;
 
   /** True: `ack` is called later. */
   delays(message: Published, isFirst: boolean, ack: () => void): boolean {
@@ -77,9 +82,11 @@ export class PendingLimit {
     }
   }
 
-  obstacles(title: string): Obstacle[] {
-    if (this.#excess === null) return [];
-    const { limit, pending } = this.#excess;
+  /** @param other  one that was seen at another time */
+  obstacles(title: string, other: Excess | null): Obstacle[] {
+    const excess = this.#excess ?? other;
+    if (excess === null) return [];
+    const { limit, pending } = excess;
     const what = `${counted(pending, 'message')} without an acknowledgement`;
     const text = `${title} delivered ${what}, with a max_ack_pending of ${grouped(limit)}`;
     const amount = pending - limit;

@@ -14,12 +14,19 @@ export type Cause = 'the ack wait' | 'a nak';
 
 /** A higher limit is not reached. */
 const DELIVERIES_MAX = 100;
-/** A new leader may count from the start, so only this multiple of the limit refutes the servers' count. */
+/**
+ * A new leader may count from the start. So the servers' count is refuted by this many messages in a row that
+ * come too often, or by one that comes this many times as often.
+ */
 const MISCOUNTED = 3;
 /** A snapshot of a consumer rounds the times of its deliveries to seconds. Upstream: store.go, encodeConsumerState. */
 const EARLY_MS_MAX = 500;
-/** Naks have no effect if at least this many, and all, took this share of the ack wait. */
-const IDLE_NAKS = { count: 10, share: 0.75 };
+/** A fault can delay or hasten any redelivery, so it takes this many, and this share of all, to show a rule. */
+const AS_A_RULE = { count: 10, share: 0.75 };
+/** A nak had no effect if its message came again after this share of the ack wait. */
+const IDLE_SHARE = 0.75;
+/** Two ack waits were cut short if they ended within this many. */
+const TWO_WAITS_MIN = 1.25;
 const UNTIL_USED_UP = { withinMs: 5_000, everyMs: 5 };
 /** A further delivery would have come by then. */
 const WATCHED_MS: Readonly<Record<Cause, number>> = {
@@ -31,6 +38,7 @@ interface GivenUp {
   /** What the last delivery gets. */
   readonly end: Cause;
   message?: Published;
+  seq?: number;
   deliveries: number;
   isUsedUp: boolean;
 }
@@ -46,8 +54,12 @@ export class RedeliveryLimits {
   readonly #ignored = new Map<Published, { readonly attempt: number; readonly untilMs: number }>();
   /** Those whose latest delivery got a nak. */
   readonly #refused = new Map<Published, { readonly untilMs: number; readonly isCalm: boolean }>();
-  /** The redeliveries after a nak. A calm one followed the faults. */
-  readonly #naks = { prompt: 0, late: 0, calm: 0 };
+  /** The redeliveries after a nak. */
+  readonly #naks: { readonly isLate: boolean; readonly isCalm: boolean }[] = [];
+  /** The messages of which the worker has ignored each delivery, while those are one or two. */
+  readonly #neglected = new Map<Published, { readonly attempt: number; readonly waitMs: number }>();
+  /** The third deliveries of those. */
+  readonly #thirds: { readonly seq: number; readonly isEarly: boolean }[] = [];
   readonly #tooOften = new Set<number>();
   readonly #tooSoon = new Set<number>();
 
@@ -59,7 +71,7 @@ export class RedeliveryLimits {
   note(message: Published, { seq, attempt = 1 }: Numbers, isFirst: boolean): Cause | undefined {
     this.#noteReturn(message, seq, attempt);
     const own = this.#givenUp.find((each) => (each.message ?? (isFirst && message)) === message);
-    if (own !== undefined) [own.message, own.deliveries] = [message, own.deliveries + 1];
+    if (own !== undefined) Object.assign(own, { message, seq, deliveries: own.deliveries + 1 });
     if (attempt > this.#maxDeliver || (own?.deliveries ?? 0) > MISCOUNTED * this.#maxDeliver)
       this.#tooOften.add(seq);
     if (own === undefined || this.#tooOften.has(seq)) return undefined;
@@ -73,20 +85,29 @@ export class RedeliveryLimits {
     this.#refused.delete(message);
     if (ignored && attempt > ignored.attempt && Date.now() < ignored.untilMs)
       this.#tooSoon.add(seq);
-    if (refused === undefined) return;
-    this.#naks[Date.now() < refused.untilMs ? 'prompt' : 'late']++;
-    if (refused.isCalm) this.#naks.calm++;
+    if (refused) this.#naks.push({ isLate: Date.now() >= refused.untilMs, isCalm: refused.isCalm });
+    const neglected = this.#neglected.get(message);
+    if (neglected?.attempt === 1 && attempt === 2) return;
+    this.#neglected.delete(message);
+    // Only the publish is sure to precede a delivery: the worker may get one late.
+    if (neglected?.attempt === 2 && attempt === 3)
+      this.#thirds.push({
+        seq,
+        isEarly: Date.now() < message.sentMs + TWO_WAITS_MIN * neglected.waitMs,
+      });
   }
 
   noteRefused(message: Published, waitMs: number, isCalm: boolean): void {
     if (waitMs >= STEADY_WAIT_NS / 1e6)
-      this.#refused.set(message, { untilMs: Date.now() + IDLE_NAKS.share * waitMs, isCalm });
+      this.#refused.set(message, { untilMs: Date.now() + IDLE_SHARE * waitMs, isCalm });
   }
 
-  /** The worker ignores the first delivery of a message from after the faults. */
-  noteIgnored(message: Published, { attempt = 1 }: Numbers, waitMs: number): void {
+  /** @param isCalm  whether it is the first delivery of a message from after the faults */
+  noteIgnored(message: Published, { attempt = 1 }: Numbers, waitMs: number, isCalm: boolean): void {
     const untilMs = message.sentMs + Math.min(EARLY_MS_MAX, waitMs / 2);
-    this.#ignored.set(message, { attempt, untilMs });
+    if (isCalm) this.#ignored.set(message, { attempt, untilMs });
+    if (waitMs >= STEADY_WAIT_NS / 1e6 && (attempt === 1 || this.#neglected.has(message)))
+      this.#neglected.set(message, { attempt, waitMs });
   }
 
   isGivenUp(message: Published): boolean {
@@ -98,35 +119,52 @@ export class RedeliveryLimits {
     publish: () => Promise<Published>,
     isStored: (message: Published) => Promise<boolean>,
   ): Promise<void> {
-    if (this.#maxDeliver > DELIVERIES_MAX || this.isReached) return;
-    const isRefuted = (): boolean => this.#tooOften.size > 0;
+    if (this.#maxDeliver > DELIVERIES_MAX) return;
     for (const end of ['a nak', 'the ack wait'] as const) {
-      const own: GivenUp = { end, deliveries: 0, isUsedUp: false };
-      this.#givenUp.push(own);
-      const { seq } = await publish();
-      await poll(UNTIL_USED_UP, () => seq === null || own.isUsedUp || isRefuted());
-      if (own.message === undefined) return void this.#givenUp.pop();
-      await poll({ ...UNTIL_USED_UP, withinMs: WATCHED_MS[end] }, isRefuted);
-      if (!own.isUsedUp || !(await isStored(own.message))) return;
+      let own = await this.#giveUp(end, publish);
+      for (let inRow = 1; own.deliveries > this.#maxDeliver && this.#tooOften.size === 0; inRow++) {
+        if (inRow === MISCOUNTED) this.#tooOften.add(own.seq!);
+        else own = await this.#giveUp(end, publish);
+      }
+      if (!own.isUsedUp || !(await isStored(own.message!))) return;
     }
     this.isReached = true;
+  }
+
+  async #giveUp(end: Cause, publish: () => Promise<Published>): Promise<GivenUp> {
+    const isRefuted = (): boolean => this.#tooOften.size > 0;
+    const own: GivenUp = { end, deliveries: 0, isUsedUp: false };
+    this.#givenUp.push(own);
+    const { seq } = await publish();
+    await poll(UNTIL_USED_UP, () => seq === null || own.isUsedUp || isRefuted());
+    if (own.message === undefined) this.#givenUp.pop();
+    else await poll({ ...UNTIL_USED_UP, withinMs: WATCHED_MS[end] }, isRefuted);
+    return own;
   }
 
   obstacles(title: string): Obstacle[] {
     const textOf = (how: string) => (seq: number, amount: number) =>
       `${title} delivered ${counted(amount, 'message')} ${how}, the first is ${grouped(seq)}`;
     const often = `more than ${counted(this.#maxDeliver, 'time')}`;
+    const early = this.#thirds.flatMap(({ seq, isEarly }) => (isEarly ? seq : []));
+    const tooSoon = [...this.#tooSoon, ...(isRule(early, this.#thirds) ? early : [])];
     return [
       ...proven('exceeded', 'max_deliver', [...this.#tooOften], textOf(often)),
-      ...proven('exceeded', 'ack_wait', [...this.#tooSoon], textOf('again within its ack wait')),
+      ...proven('exceeded', 'ack_wait', tooSoon, textOf('again within its ack wait')),
       ...this.#idleNaks(title),
     ];
   }
 
   #idleNaks(title: string): Obstacle[] {
-    const { prompt, late, calm } = this.#naks;
-    if (prompt > 0 || late < IDLE_NAKS.count || calm === 0) return [];
-    const text = `${title} answered each of ${grouped(late)} naks only after its ack wait`;
+    const late = this.#naks.filter(({ isLate }) => isLate);
+    const calm = this.#naks.filter(({ isCalm }) => isCalm);
+    if (!isRule(late, this.#naks) || calm.length === 0 || calm.some(({ isLate }) => !isLate))
+      return [];
+    const text = `${title} answered ${grouped(late.length)} of ${grouped(this.#naks.length)} naks only after its ack wait`;
     return [{ symptom: 'undelivered', amount: THOUSANDTHS, parts: ['naks'], isFinal: true, text }];
   }
+}
+
+function isRule(some: readonly unknown[], all: readonly unknown[]): boolean {
+  return some.length >= Math.max(AS_A_RULE.count, AS_A_RULE.share * all.length);
 }

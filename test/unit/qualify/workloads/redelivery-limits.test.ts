@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { Ledger } from '../../../../src/qualify/ledger.js';
+import { Ledger, type Published } from '../../../../src/qualify/ledger.js';
 import { RedeliveryLimits } from '../../../../src/qualify/workloads/redelivery-limits.js';
 
 afterEach(() => vi.restoreAllMocks());
@@ -14,15 +14,30 @@ it.each<[afterMs: number, attempt: number, parts: string[]]>([
   [499, 1, []],
 ])('an ignored message comes again after %i ms as attempt %i', (afterMs, attempt, parts) => {
   const [limits, message] = [new RedeliveryLimits(Infinity), new Ledger(0).add('a', 16, 0)];
-  limits.noteIgnored(message, { seq: 1, attempt: 1 }, 2_000);
+  limits.noteIgnored(message, { seq: 1, attempt: 1 }, 2_000, true);
   vi.spyOn(Date, 'now').mockReturnValue(afterMs);
   limits.note(message, { seq: 1, attempt }, false);
   expect(partsOf(limits)).toEqual(parts);
 });
 
-it.each<[string, delaysMs: number[], waitMs: number, areFaultsOver: boolean, parts: string[]]>([
+it.each<
+  [
+    string,
+    delaysMs: number[],
+    waitMs: number,
+    areFaultsOver: boolean | 'late ones',
+    parts: string[],
+  ]
+>([
   ['all wait for the ack wait', Array<number>(10).fill(2_000), 2_000, true, ['naks']],
   ['one comes at once', [5, ...Array<number>(10).fill(2_000)], 2_000, true, []],
+  [
+    'one comes at once in a fault',
+    [5, ...Array<number>(10).fill(2_000)],
+    2_000,
+    'late ones',
+    ['naks'],
+  ],
   ['too few were sent', Array<number>(9).fill(2_000), 2_000, true, []],
   ['faults can have lost them', Array<number>(10).fill(2_000), 2_000, false, []],
   ['the ack wait is too short to tell', Array<number>(10).fill(500), 500, true, []],
@@ -31,7 +46,11 @@ it.each<[string, delaysMs: number[], waitMs: number, areFaultsOver: boolean, par
   for (const delayMs of delaysMs) {
     const message = ledger.add('a', 16, 0);
     const now = vi.spyOn(Date, 'now').mockReturnValue(0);
-    limits.noteRefused(message, waitMs, areFaultsOver);
+    limits.noteRefused(
+      message,
+      waitMs,
+      areFaultsOver === 'late ones' ? delayMs > 5 : areFaultsOver,
+    );
     now.mockReturnValue(delayMs);
     limits.note(message, { seq: 1, attempt: 2 }, false);
   }
@@ -47,4 +66,40 @@ it('a server that never counts beyond one is refuted by the deliveries themselve
   };
   await limits.reach(publish, () => Promise.resolve(true));
   expect(partsOf(limits)).toEqual(['max_deliver']);
+});
+
+it.each<[string, early: number, usual: number, second: 'ignored' | 'refused', parts: string[]]>([
+  ['as a rule', 10, 3, 'ignored', ['ack_wait']],
+  ['too rarely', 10, 4, 'ignored', []],
+  ['too few times', 9, 0, 'ignored', []],
+  ['after a nak', 10, 0, 'refused', []],
+])('the second ack wait is cut short %s', (_, early, usual, second, parts) => {
+  const [limits, ledger] = [new RedeliveryLimits(Infinity), new Ledger(0)];
+  for (let seq = 1; seq <= early + usual; seq++) {
+    const message = ledger.add('a', 16, 0);
+    for (const [at, ms] of [0, 2_000, seq <= early ? 2_499 : 2_500].entries()) {
+      vi.spyOn(Date, 'now').mockReturnValue(ms);
+      const delivery = { seq, attempt: at + 1 };
+      limits.note(message, delivery, at === 0);
+      if (at === 1 && second === 'refused') limits.noteRefused(message, 2_000, false);
+      else limits.noteIgnored(message, delivery, 2_000, false);
+    }
+  }
+  expect(partsOf(limits)).toEqual(parts);
+});
+
+it.concurrent.each<[miscounted: number, parts: string[]]>([
+  [2, []],
+  [3, ['max_deliver']],
+])('%i messages in a row come once more than the servers count', async (miscounted, parts) => {
+  const [limits, ledger] = [new RedeliveryLimits(2), new Ledger(0)];
+  const publish = (): Promise<Published> => {
+    const message = ledger.add('a', 16, 0);
+    const seq = ledger.messages.length;
+    for (const [at, attempt] of (seq <= miscounted ? [1, 1, 2] : [1, 2]).entries())
+      limits.note(message, { seq, attempt }, at === 0);
+    return Promise.resolve({ ...message, seq });
+  };
+  await limits.reach(publish, () => Promise.resolve(false));
+  expect(partsOf(limits)).toEqual(parts);
 });
