@@ -1592,9 +1592,9 @@ describe('the extra points', () => {
         for (const isDue of fault === 'killBeforeAck' ? [undefined, true] : [undefined]) {
           const own = (all: readonly FaultPoint[]): FaultPoint[] =>
             all.filter(({ dueAtStart }) => dueAtStart === isDue);
-          const left = messages.length - acksOf(own(aimed)).size;
-          expect(own(points.slice(aimed.length)).length).toBe(Math.min(extraPoints, left));
-          expect(acksOf(own([...points, ...beyondLimit])).size).toBe(messages.length);
+          const extra = own(points.slice(aimed.length));
+          expect(extra.length).toBe(Math.min(extraPoints, messages.length));
+          expect(acksOf([...extra, ...own(beyondLimit)]).size).toBe(messages.length);
         }
       }
     },
@@ -1612,15 +1612,15 @@ describe('the extra points', () => {
       const { trials } = planSearch(baselineOf(messages, { steps }), options);
       return trials.flatMap(({ point, goal }) => (goal.isExtra === true ? point.nth! : []));
     };
-    expect([lostAt(-5), lostAt(5)]).toEqual([[1, 2, 4, 5, 6, 7, 8, 9], []]);
+    expect([lostAt(-5), lostAt(5)]).toEqual([[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], []]);
   });
 
-  it('are not tried again at the first message', () => {
+  it('go by their message, and are not tried again at another', () => {
     const baseline = baselineOf(work([20, 20], 'serial'));
     const { trials } = planSearch(baseline, { ...optionsOf('loseAck'), extraPoints: 25 });
     const isRepeatedAfter = (proof: Proof): boolean => {
       const attempts = attemptsAt(trials.at(-1)!, baseline, true);
-      attempts.next();
+      expect(attempts.next().value).toMatchObject({ expected: { goesByMessage: true } });
       return !attempts.next({ failure: null, proof, trial: { elapsedMs: 1 } } as never).done;
     };
     expect([missed('unreached', ''), missed('late', '')].map(isRepeatedAfter)).toEqual([
@@ -2007,11 +2007,11 @@ describe('the result', () => {
     const options = { ...optionsOf('loseAck'), extraPoints: 5 };
     const baseline = baselineOf(work([20, 20], 'serial', () => 0));
     const { outcome, lines, last } = resultOf(baseline, options, ({ nth }) =>
-      nth === 1 ? missed('unreached', '') : proved(''),
+      nth === 2 ? missed('unreached', '') : proved(''),
     );
     expect([outcome, lines[0]]).toEqual(['passed', 'passed at 5 fault points in 0 ms']);
     expect(lines[2]).toMatch(/^ +loseAck \(shop, 4 extra points\) +each with its proof/);
-    expect(last).toContain('4 fault points at other messages of shop (raise extraPoints)');
+    expect(last).toContain('5 fault points at other messages of shop (raise extraPoints)');
     expect(last).toContain('1 fault point at other messages of shop (their trials tested nothing)');
   });
 

@@ -120,11 +120,11 @@ function withAbandoned(
   all: ReadonlyMap<string, Unfinished>,
 ): Unfinished[] {
   if (message === undefined) return [];
-  const { kind, subscription, label } = message.step;
+  const { kind, subscription, label, headersDigest } = message.step;
   const earlier = [];
   for (const each of kind === 'request' && subscription !== HTTP ? all.values() : []) {
     if (each === message) break;
-    if (each.step.label === label) earlier.push(each);
+    if (each.step.label === label && each.step.headersDigest === headersDigest) earlier.push(each);
   }
   return [...earlier, message];
 }

@@ -67,8 +67,8 @@ export interface Expected extends Pick<
 > {
   /** Of the point's exchange; null: its place alone finds it. */
   readonly shape: Shape | null;
-  /** Whether the point's publish is recognised by its body, and not only by its count. */
-  readonly goesByBody?: boolean;
+  /** Whether the point's frame is recognised by its message, and not only by its count. */
+  readonly goesByMessage?: boolean;
   /** For how long the test does not settle without the point, as one that a timer reaches. */
   readonly lingerMs: number;
 }
@@ -113,7 +113,7 @@ export class ArmedFault {
       slowestHandlerMs: expected?.slowestHandlerMs ?? 0,
       shape: expected?.shape ?? null,
       baseline: expected,
-      goesByBody: expected?.goesByBody,
+      goesByMessage: expected?.goesByMessage,
       onHit: (hit) => void (this.#injection = this.#inject(hit)),
     });
     this.#options = options;

@@ -29,24 +29,26 @@ export function* attemptsAt(
 ): Generator<TrialFault, void, TrialRun> {
   let point: FaultPoint | null = planned;
   let { shape = null, mayNotRecur: lingers = false } = goal;
-  let goesByBody = ['publish', 'publishAck'].includes(FAULTS[planned.fault].frame?.at ?? '');
+  const isExtra = goal.isExtra === true;
+  let goesByMessage =
+    isExtra || ['publish', 'publishAck'].includes(FAULTS[planned.fault].frame?.at ?? '');
   for (let count = 1; point !== null; count++) {
     const lingerMs = lingers ? 2 * baseline.elapsedMs : 0;
     const { failure, proof, trial }: TrialRun = yield {
       point,
-      expected: { ...baseline, lingerMs, shape, goesByBody },
+      expected: { ...baseline, lingerMs, shape, goesByMessage },
     };
     if (failure !== null || (shape === null && isHopeless(proof!, goal))) return;
     const isUnreached = proof!.miss === 'unreached';
-    // Any other way leads to an earlier message, which has had this fault.
-    if (goal.isExtra === true && !(isUnreached ? goesByBody : lostRace(proof!, goal))) return;
+    // Any other way leads to another message, which has its own point.
+    if (isExtra && !lostRace(proof!, goal)) return;
     if (count >= (trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX))
       point = isAlone ? lastResort(point, proof!) : null;
     // If the size of its request varies, as that of a batch does, the place of an exchange has to do.
     // So it is with the body of a publish.
-    else if (!isUnreached || (shape === null && !goesByBody))
+    else if (!isUnreached || (shape === null && !goesByMessage))
       point = anotherWay(point, proof!, baseline);
-    goesByBody &&= !isUnreached;
+    goesByMessage &&= !isUnreached;
     lingers ||= isUnreached;
     shape = isUnreached && shape === goal.shape ? (goal.wordedShape ?? null) : null;
   }

@@ -1,10 +1,10 @@
 /**
  * The other points stand for the messages that look alike. But a body or a state can lead one of those to other
- * code, and nothing outside the service need show that. So the quick faults come at each remaining frame too.
+ * code, and nothing outside the service need show that. So the quick faults come at each frame too.
  */
 import { groupBy } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
-import type { TimedStep } from '../proxy/traffic.js';
+import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { isTriggeredBy, storedIn } from './frame-points.js';
 import type { Goal, PointFinder } from './goal.js';
@@ -16,31 +16,46 @@ type Rule = (site: Site<TimedStep>) => (step: TimedStep) => boolean;
 
 type Setting = Parameters<PointFinder>[0];
 
-/** At each ack, term or reply that finishes a message. */
+/** At each ack, term or reply. */
 export function atEachEnd(trigger: FaultTrigger): PointFinder {
-  return atEach(trigger, () => () => (step) => step.handling !== undefined);
+  return atEach(trigger, () => () => () => true);
 }
 
-/** At each publish of a handler. */
-export const atEachPublish: PointFinder = atEach('publish', (steps) => {
-  const ends = endsAfter(steps);
-  return () => (step) => ends.has(step);
+/** At each publish of a handler. Only the ends of handlers tell those from a relay's, if a service has any. */
+export const atEachPublish: PointFinder = atEach('publish', (steps, { baseline }) => {
+  const [isOfHandlers, isStored] = [handlersRule(steps), storedIn(baseline)];
+  const endsNone = inputsIn(steps).length > 0 && steps.every(({ handling }) => !handling);
+  return (site) => {
+    const isMeant = isOfHandlers(site);
+    return (step) => isMeant || (endsNone && isStored(step));
+  };
 });
 
 /**
- * At each publish to a stream that a service may not drop. A relay may leave its retry to later work, and a NATS
- * request may get an error as its reply, which a test need not accept at the last one.
+ * At each publish to a stream that a service may not drop. A NATS request may get an error as its reply,
+ * which a test need not accept at the last one.
  */
 export function atEachOwedPublish(trigger: 'publish' | 'publishAck'): PointFinder {
   return atEach(trigger, (steps, { baseline }) => {
-    const [ends, isEarly, isStored] = [endsAfter(steps), earlyRule(steps), storedIn(baseline)];
-    return ({ steps: own }) => {
-      if (!own.every((step) => ends.has(step) || isEarly(step))) return () => false;
-      const last = ends.get(own.at(-1)!)?.[0];
+    const [ends, isOfHandlers, isStored] = [
+      endsAfter(steps),
+      handlersRule(steps),
+      storedIn(baseline),
+    ];
+    return (site) => {
+      const [isMeant, last] = [isOfHandlers(site), ends.get(site.steps.at(-1)!)?.[0]];
       return (step) =>
-        isStored(step) && ends.get(step)?.every((end) => comesAgain(end) || end !== last) === true;
+        isMeant &&
+        isStored(step) &&
+        ends.get(step)?.every((end) => comesAgain(end) || end !== last) === true;
     };
   });
+}
+
+/** Whether no relay or timer publishes at a site. A relay may leave its retry to later work, and none need follow. */
+function handlersRule(steps: readonly TimedStep[]): (site: Site<TimedStep>) => boolean {
+  const [ends, isEarly] = [endsAfter(steps), earlyRule(steps)];
+  return ({ steps: own }) => own.every((step) => ends.has(step) || isEarly(step));
 }
 
 /** No message is held back, so that all come in the order of the trial without a fault. */

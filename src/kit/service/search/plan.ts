@@ -12,7 +12,7 @@ import { FINAL_FRAMES } from './frame-points.js';
 import { goalsWith, type Goal } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { overtakenGoals } from './overtaking.js';
-import { pointKey, pointText } from './point-text.js';
+import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { responseOf } from './responses.js';
 import { numbersOf } from './sends.js';
@@ -47,13 +47,13 @@ export interface PlanOptions {
 /** These take seconds, so they come after all tries of the others. */
 const SLOW = ['dependency', 'network', 'server'];
 
-/** The extra points come last, since each is less likely to find a bug. */
+/**
+ * The extra points come last, since each is less likely to find a bug. No other point takes the place of
+ * one: a message that is held back changes the order, and with it the message that a count leads to.
+ */
 export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan {
   const { trials, omitted } = planAimed(baseline, options);
-  const planned = new Set(trials.map(({ point }) => pointText(point)));
-  const extra = extraTrials(baseline, options).filter(
-    ({ point }) => !planned.has(pointText(point)),
-  );
+  const extra = extraTrials(baseline, options);
   const taken = withinLimit(extra, options.extraPoints);
   const beyondLimit = extra.filter((trial) => !taken.has(trial)).map(({ point }) => point);
   return { trials: [...trials, ...taken], omitted, beyondLimit };

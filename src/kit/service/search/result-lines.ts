@@ -20,15 +20,16 @@ const ADVICE: Readonly<Partial<Record<Miss, string>>> = {
 export function resultLines(coverage: Coverage, server: string, elapsedMs: number): string[] {
   const trials = coverage.trials.filter(({ reached, outcome }) => reached && outcome === 'passed');
   // A point that was tried another way may have ended at the place of another.
-  const byPoint = groupBy(trials, ({ point }) => pointKey(point!));
-  const passed = Array.from(byPoint.values(), ([first]) => first!);
-  const points = passed.map(({ point }) => point!);
-  const repeats = trials.length - passed.length;
   const { extraTrials } = coverage;
+  const byPoint = groupBy(trials, (trial) =>
+    extraTrials.has(trial) ? trial : pointKey(trial.point!),
+  );
+  const passed = Array.from(byPoint.values(), ([first]) => first!);
+  const aimed = passed.filter((trial) => !extraTrials.has(trial));
+  const points = aimed.map(({ point }) => point!);
+  const repeats = trials.length - passed.length;
   const rows = [
-    ...passed
-      .filter((trial) => !extraTrials.has(trial))
-      .map((trial) => rowOf(trial, labelAmong(trial.point!, points))),
+    ...aimed.map((trial) => rowOf(trial, labelAmong(trial.point!, points))),
     ...extraRows(passed.filter((trial) => extraTrials.has(trial))),
   ];
   const isPass = coverage.decision.outcome === 'passed';

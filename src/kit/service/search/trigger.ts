@@ -3,7 +3,7 @@ import { poll } from '../../../io/waits.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import type { Step } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
-import { publishRule, type PublishRule } from './aimed-publish.js';
+import { frameRule, type FrameRule } from './aimed-frame.js';
 import type { Baseline } from './baseline.js';
 import { fits, type Shape } from './exchange-shapes.js';
 import { isAtRest, type FaultPoint, type FaultTrigger } from './fault-point.js';
@@ -26,8 +26,8 @@ interface Setting {
   readonly shape: Shape | null;
   /** The trial without a fault; null: the count alone finds the point. */
   readonly baseline: Pick<Baseline, 'services' | 'streams' | 'sends'> | null;
-  /** Whether the point's publish is recognised by its body. */
-  readonly goesByBody?: boolean | undefined;
+  /** Whether the point's frame is recognised by its message. */
+  readonly goesByMessage?: boolean | undefined;
   /** Called once. At a frame or an exchange, that has not passed yet. */
   readonly onHit: (hit: Hit) => void;
 }
@@ -49,7 +49,7 @@ export class Trigger {
   readonly #part: ExchangePart | null;
   readonly #where: Source;
   readonly #isStray: (step: Step) => boolean;
-  readonly #isAimed: PublishRule;
+  readonly #isAimed: FrameRule;
   /** The point waits until the test has sent its message of this number. With 0 it does not wait. */
   #awaited: number;
   #count = 0;
@@ -80,7 +80,7 @@ export class Trigger {
     const needsReady = setting.baseline !== null && waitsForReady(point, setting.baseline);
     const isEarly = ({ service }: Step): boolean => needsReady && !traffic.readyMs.has(service);
     this.#isStray = (step) => isElsewhere(step) || isDetour(step) || isEarly(step);
-    this.#isAimed = publishRule(setting.goesByBody === true ? counted : [], point.nth ?? 1);
+    this.#isAimed = frameRule(setting.goesByMessage === true ? counted : [], point.nth ?? 1);
     this.#awaited = setting.baseline === null ? 0 : sentBeforeIdle(point, setting.baseline);
     traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
     traffic.onWork = (step) => {

@@ -54,3 +54,16 @@ it.each([
   inHand.finish({ ...step, kind: 'reply', requestId }, 1);
   expect(inHand.steps.map((each) => each.requestId)).toEqual(left);
 });
+
+it.each([
+  ['the same', 'a', 0],
+  ['other', 'b', 1],
+])('the reply to a request with %s headers as an earlier one', (_, headersDigest, left) => {
+  const inHand = new InHand(() => undefined);
+  const request = { service: 'shop', kind: 'request', subject: 'do', label: 'do' } as const;
+  const later = { ...request, headersDigest, requestId: '2' };
+  inHand.receive({ ...request, headersDigest: 'a', requestId: '1' }, 0);
+  inHand.receive(later, 1);
+  inHand.finish(later, 2);
+  expect(inHand.steps).toHaveLength(left);
+});
