@@ -26,8 +26,14 @@ export function missingMarkers(
 ): Obstacle[] {
   const { ledger, markers, releasedMs, subjectOf } = stream;
   const all = stream.periods(Infinity);
-  const onlyAges = all.every((each) => writesMarkers(each) && !isQueue(each.facts.config));
-  if (!onlyAges || mayHaveFilledWithMarkers(all, ledger.messages, subjectOf)) return [];
+  const sinceMs = maxOf(all.flatMap((each) => (writesMarkers(each) ? [] : each.untilMs)));
+  const isEverQueue = all.some(({ facts }) => isQueue(facts.config));
+  if (
+    sinceMs === Infinity ||
+    isEverQueue ||
+    mayHaveFilledWithMarkers(all, ledger.messages, subjectOf)
+  )
+    return [];
   const marked = new Set(Array.from(markers.values(), ({ subject }) => subject));
   const agesMs = all.map(({ facts }) => facts.maxAgeMs || Infinity);
   const [shortestMs, longestMs] = [minOf(agesMs), maxOf(agesMs) + EXPIRY_GRACE_MS];
@@ -35,6 +41,7 @@ export function missingMarkers(
   const expired = ledger.messages.filter(
     (each): each is Published & { seq: number } =>
       each.seq !== null &&
+      each.sentMs > sinceMs &&
       counts.get(subjectOf(each)) === 1 &&
       !marked.has(subjectOf(each)!) &&
       each.sentMs + shortestMs < Date.now() &&

@@ -21,6 +21,11 @@ function streamOf(subjects: string, config: Json = {}, releasedMs = Infinity): S
   };
 }
 
+function withMarkersFrom(untilMs: number): Stream {
+  const [before, after] = [streamOf('abc', { subject_delete_marker_ttl: 0 }), streamOf('abc')];
+  return { ...after, periods: () => [{ ...before.periods(0)[0]!, untilMs }, ...after.periods(0)] };
+}
+
 /** They follow the messages. */
 function withMarkers(stream: Stream, subjects: string): Stream {
   for (const [at, subject] of subjects.split('').entries())
@@ -39,6 +44,8 @@ it.each<[string, Stream, last: number, hadCrash: boolean, missing: number[]]>([
   ['a marker for each', withMarkers(streamOf('abcdd'), 'abc'), 8, false, []],
   ['markers for another subject', withMarkers(streamOf('abcdd'), 'add'), 8, false, [2]],
   ['those, and one that nobody read', withMarkers(streamOf('abcdd'), 'add'), 9, false, [1]],
+  ['none, after an update has set them', withMarkersFrom(-1), 3, false, [3]],
+  ['none, before that', withMarkersFrom(1), 3, false, []],
   ['none, in a queue', streamOf('abc', { retention: 'interest' }), 3, false, []],
   ['none, after a purge', streamOf('abc', {}, 1), 3, false, []],
 ])('an emptied stream has %s', (_, stream, last, hadCrash, missing) => {
