@@ -120,11 +120,8 @@ export class TestedConsumer implements Client, Changeable {
     this.#title = `its consumer ${name}`;
     this.#group = new ConsumerReplicas(name, this.#title, context);
     // No update raises the limit.
-    this.#openMessages = new OpenMessages(
-      this.#pendingLimitAfter({}),
-      (message, seq, atMs) =>
-        atMs < Math.min(message.sentMs + this.#pendingMs, context.releasedMs(seq, message)) &&
-        !context.mayForgetAck(message.sentMs, atMs),
+    this.#openMessages = new OpenMessages(this.#pendingLimitAfter({}), (message, seq, atMs) =>
+      this.#staysPending(message, seq, atMs),
     );
   }
 
@@ -244,15 +241,25 @@ export class TestedConsumer implements Client, Changeable {
     const { publisher, mayLackMessages } = this.#context;
     const subjects = subjectsFor(this.#context, (message) => this.selects(message));
     const limit = maxOf(this.#changes.map((each) => this.#pendingLimitAfter(each)));
-    if (subjects.length === 0 || (limit === Infinity && !this.#limitsDeliveries)) return;
+    const isNeeded =
+      limit < Infinity || this.#limitsDeliveries || this.#redeliveryLimits.doubtsNaks;
+    if (subjects.length === 0 || !isNeeded) return;
     const publish = (nth = 0): Promise<Published> =>
       publisher.publish(subjects[nth % subjects.length]!, SIZE_MIN);
     const isStored = async ({ seq }: Published): Promise<boolean> =>
       seq !== null && (!mayLackMessages() || (await this.#isHeld(seq)));
     const due = this.#dueMistakes.splice(0);
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
-    await this.#pendingLimit.reach({ limit, pendingMs: this.#pendingMs, publish, isStored });
+    const pendingMs = Math.min(
+      this.#limitsDeliveries ? this.#shortestWaitNs / 1e6 : Infinity,
+      this.#lifeMs,
+    );
+    await this.#pendingLimit.reach({ limit, pendingMs, publish, isStored });
     await this.#redeliveryLimits.reach(publish, isStored);
+    await this.#redeliveryLimits.tryNaks(() => {
+      this.#dueMistakes = ['a nak'];
+      return publish();
+    });
     this.#dueMistakes = due;
   }
 
@@ -263,18 +270,31 @@ export class TestedConsumer implements Client, Changeable {
     return limitOf(numberOf(own['max_ack_pending']) === 0 ? inherited : own, 'max_ack_pending');
   }
 
-  /** How long after its publish a message can stop being pending, because it has expired or is used up. */
-  get #pendingMs(): number {
-    return minOf([
-      this.#limitsDeliveries ? this.#shortestWaitNs / 1e6 : Infinity,
-      ...this.#context.configs().map((each) => limitOf(each, 'max_age') / 1e6 - CLOCK_SLACK_MS),
-    ]);
+  /** How long after its publish a message cannot have expired. */
+  get #lifeMs(): number {
+    return minOf(
+      this.#context.configs().map((each) => limitOf(each, 'max_age') / 1e6 - CLOCK_SLACK_MS),
+    );
+  }
+
+  /** Each delivery that the worker got can have had a nak, and others may have been lost. A new leader shortens a wait. */
+  #staysPending(message: Published, seq: number, atMs: number): boolean {
+    const ageMs = atMs - message.sentMs;
+    const lostMax = 1 + Math.floor(ageMs / (this.#shortestWaitNs / 2e6));
+    return (
+      ageMs < this.#lifeMs &&
+      atMs < this.#context.releasedMs(seq, message) &&
+      (!this.#limitsDeliveries || this.#left(message) > lostMax)
+    );
   }
 
   /** A copy, and a stream that has been full, can lose any open message. */
   get #excessInLoad(): Excess | null {
-    const { configs, periods, ledger, subjectOf } = this.#context;
-    const { excess } = this.#openMessages;
+    const { configs, periods, ledger, subjectOf, mayForgetAck } = this.#context;
+    const excess = this.#openMessages.excess(
+      (message, atMs) =>
+        mayForgetAck(message.sentMs, atMs) && this.#deliveries.deliveredMs(message) <= atMs,
+    );
     if (excess === null || originsOf(configs()[0]!).length > 0) return null;
     return mayHaveOverflowed(periods(), ledger.messages, subjectOf) ? null : excess;
   }

@@ -43,10 +43,16 @@ export class OpenMessages {
     this.#open.delete(message);
   }
 
-  /** Null: none. The rule is asked again, because a removal may have become known since. */
-  get excess(): Excess | null {
+  /**
+   * Null: none. The rule is asked again, because a removal may have become known since.
+   *
+   * @param mayBeLost  whether a fault can have taken a message from its stream by that time
+   */
+  excess(mayBeLost: (message: Published, atMs: number) => boolean): Excess | null {
     const counts = this.#suspects.map(
-      ({ atMs, open }) => 1 + open.filter(([each, seq]) => this.#stays(each, seq, atMs)).length,
+      ({ atMs, open }) =>
+        1 +
+        open.filter(([each, seq]) => this.#stays(each, seq, atMs) && !mayBeLost(each, atMs)).length,
     );
     const pending = maxOf(counts);
     return pending > this.#limit ? { limit: this.#limit, pending } : null;

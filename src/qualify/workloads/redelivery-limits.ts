@@ -21,10 +21,12 @@ const DELIVERIES_MAX = 100;
 const MISCOUNTED = 3;
 /** A snapshot of a consumer rounds the times of its deliveries to seconds. Upstream: store.go, encodeConsumerState. */
 const EARLY_MS_MAX = 500;
-/** A fault can delay or hasten any redelivery, so it takes this many, and this share of all, to show a rule. */
+/** A fault can hasten any redelivery, so it takes this many, and this share of all, to show a rule. */
 const AS_A_RULE = { count: 10, share: 0.75 };
 /** A nak had no effect if its message came again after this share of the ack wait. */
 const IDLE_SHARE = 0.75;
+/** After the faults, this many idle naks in a row are no chance. */
+const IDLE_NAKS_MAX = 5;
 /** Two ack waits were cut short if they ended within this many. */
 const TWO_WAITS_MIN = 1.25;
 const UNTIL_USED_UP = { withinMs: 5_000, everyMs: 5 };
@@ -131,6 +133,24 @@ export class RedeliveryLimits {
     this.isReached = true;
   }
 
+  /** Whether a nak was idle, and none has been shown to work since the faults. */
+  get doubtsNaks(): boolean {
+    return this.#naks.some(({ isLate }) => isLate) && this.#calmNaks.every(({ isLate }) => isLate);
+  }
+
+  /** @param refuse  publishes a message that the worker refuses once */
+  async tryNaks(refuse: () => Promise<unknown>): Promise<void> {
+    while (this.doubtsNaks && this.#calmNaks.length < IDLE_NAKS_MAX) {
+      const { length } = this.#calmNaks;
+      await refuse();
+      if (!(await poll(UNTIL_USED_UP, () => this.#calmNaks.length > length))) return;
+    }
+  }
+
+  get #calmNaks(): { readonly isLate: boolean }[] {
+    return this.#naks.filter(({ isCalm }) => isCalm);
+  }
+
   async #giveUp(end: Cause, publish: () => Promise<Published>): Promise<GivenUp> {
     const isRefuted = (): boolean => this.#tooOften.size > 0;
     const own: GivenUp = { end, deliveries: 0, isUsedUp: false };
@@ -147,7 +167,8 @@ export class RedeliveryLimits {
       `${title} delivered ${counted(amount, 'message')} ${how}, the first is ${grouped(seq)}`;
     const often = `more than ${counted(this.#maxDeliver, 'time')}`;
     const early = this.#thirds.flatMap(({ seq, isEarly }) => (isEarly ? seq : []));
-    const tooSoon = [...this.#tooSoon, ...(isRule(early, this.#thirds) ? early : [])];
+    const isRule = early.length >= Math.max(AS_A_RULE.count, AS_A_RULE.share * this.#thirds.length);
+    const tooSoon = [...this.#tooSoon, ...(isRule ? early : [])];
     return [
       ...proven('exceeded', 'max_deliver', [...this.#tooOften], textOf(often)),
       ...proven('exceeded', 'ack_wait', tooSoon, textOf('again within its ack wait')),
@@ -156,15 +177,9 @@ export class RedeliveryLimits {
   }
 
   #idleNaks(title: string): Obstacle[] {
-    const late = this.#naks.filter(({ isLate }) => isLate);
-    const calm = this.#naks.filter(({ isCalm }) => isCalm);
-    if (!isRule(late, this.#naks) || calm.length === 0 || calm.some(({ isLate }) => !isLate))
-      return [];
-    const text = `${title} answered ${grouped(late.length)} of ${grouped(this.#naks.length)} naks only after its ack wait`;
+    const { length } = this.#calmNaks;
+    if (!this.doubtsNaks || length < IDLE_NAKS_MAX) return [];
+    const text = `${title} answered each of ${grouped(length)} naks after the faults only after its ack wait`;
     return [{ symptom: 'undelivered', amount: THOUSANDTHS, parts: ['naks'], isFinal: true, text }];
   }
-}
-
-function isRule(some: readonly unknown[], all: readonly unknown[]): boolean {
-  return some.length >= Math.max(AS_A_RULE.count, AS_A_RULE.share * all.length);
 }

@@ -1153,6 +1153,39 @@ it.each<[Json, Json, string[]]>([
   expect(changedKeys(answer, sent, answer)).toEqual(keys);
 });
 
+it.each<[string, maxDeliver: number, parts: string[]]>([
+  ['is open', -1, ['max_ack_pending']],
+  ['has many deliveries left', 100, ['max_ack_pending']],
+  ['can be used up', 2, []],
+])(
+  'a second message comes under a max_ack_pending of 1, while the first %s',
+  async (_, maxDeliver, parts) => {
+    const consumer = { max_ack_pending: 1, max_deliver: maxDeliver };
+    const { stream } = await afterFaults({}, {}, { consumer });
+    const { ledger, consumers } = stream;
+    // The worker wants the first one again.
+    for (const seq of [1, 2]) {
+      const message = ledger.add('S', 16, Date.now());
+      ledger.acknowledge(message, seq);
+      consumers[0]!.take({
+        subject: 'S',
+        data: ledger.payloadOf(message),
+        headers: undefined,
+        seq,
+        timestamp: 0n,
+        deliverySeq: seq,
+        pulledMs: 0,
+        ack: () => Promise.resolve(true),
+        nak: vi.fn(),
+      });
+    }
+    const exceeded = consumers[0]!
+      .wrongDeliveries(NOTHING)
+      .filter(({ symptom }) => symptom === 'exceeded');
+    expect(exceeded.flatMap((each) => each.parts)).toEqual(parts);
+  },
+);
+
 describe('a delete marker that was stored at 10 s', () => {
   const mark = (stream: TestedStream, seq: number, subject: string): unknown => {
     stream.ledger.add(subject, 16, 0).seq = 0;

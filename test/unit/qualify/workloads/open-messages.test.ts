@@ -2,12 +2,13 @@ import { expect, it } from 'vitest';
 import { createPrng } from '../../../../src/base/prng.js';
 import { Ledger, type Published } from '../../../../src/qualify/ledger.js';
 import { OpenMessages } from '../../../../src/qualify/workloads/open-messages.js';
+import type { Excess } from '../../../../src/qualify/workloads/pending-limit.js';
 
 /**
  * A consumer that keeps to `enforced`. Its deliveries can get lost and come later, its acknowledgements can be
  * slow, and its stream removes messages.
  */
-function excessOf(seed: number, limit: number, enforced: number): OpenMessages['excess'] {
+function excessOf(seed: number, limit: number, enforced: number): Excess | null {
   const [prng, ledger] = [createPrng(seed), new Ledger(0)];
   const removedMs = new Map<Published, number>();
   const watch = new OpenMessages(
@@ -30,7 +31,7 @@ function excessOf(seed: number, limit: number, enforced: number): OpenMessages['
       watch.close(message);
     }
   }
-  return watch.excess;
+  return watch.excess(() => false);
 }
 
 it('passes drawn consumers that keep their limit, and fails those that take one more', () => {
@@ -43,12 +44,15 @@ it('passes drawn consumers that keep their limit, and fails those that take one 
   }
 });
 
-it('a removal that becomes known later excuses an excess', () => {
+it('a loss, or a removal that becomes known later, excuses an excess', () => {
   const ledger = new Ledger(0);
   let isRemoved = false;
   const watch = new OpenMessages(1, () => !isRemoved);
   for (const seq of [1, 2]) watch.add(ledger.add('a', 16, 0), seq, 0);
-  expect(watch.excess).toEqual({ limit: 1, pending: 2 });
+  expect([watch.excess(() => false), watch.excess(() => true)]).toEqual([
+    { limit: 1, pending: 2 },
+    null,
+  ]);
   isRemoved = true;
-  expect(watch.excess).toBeNull();
+  expect(watch.excess(() => false)).toBeNull();
 });

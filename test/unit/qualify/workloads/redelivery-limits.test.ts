@@ -38,7 +38,7 @@ it.each<
     'late ones',
     ['naks'],
   ],
-  ['too few were sent', Array<number>(9).fill(2_000), 2_000, true, []],
+  ['too few were sent', Array<number>(4).fill(2_000), 2_000, true, []],
   ['faults can have lost them', Array<number>(10).fill(2_000), 2_000, false, []],
   ['the ack wait is too short to tell', Array<number>(10).fill(500), 500, true, []],
 ])('of the messages with a nak, %s', (_, delaysMs, waitMs, areFaultsOver, parts) => {
@@ -102,4 +102,24 @@ it.concurrent.each<[miscounted: number, parts: string[]]>([
   };
   await limits.reach(publish, () => Promise.resolve(false));
   expect(partsOf(limits)).toEqual(parts);
+});
+
+it.each<[afterMs: number, tries: number, parts: string[]]>([
+  [5, 1, []],
+  [2_000, 5, ['naks']],
+])('after an idle nak in a fault, the next ones take %i ms', async (afterMs, tries, parts) => {
+  const [limits, ledger] = [new RedeliveryLimits(Infinity), new Ledger(0)];
+  const refuse = (ms: number, isCalm: boolean): void => {
+    const message = ledger.add('a', 16, 0);
+    const now = vi.spyOn(Date, 'now').mockReturnValue(0);
+    limits.noteRefused(message, 2_000, isCalm);
+    now.mockReturnValue(ms);
+    limits.note(message, { seq: 1, attempt: 2 }, false);
+  };
+  refuse(2_000, false);
+  await limits.tryNaks(() => {
+    refuse(afterMs, true);
+    return Promise.resolve();
+  });
+  expect([ledger.messages.length - 1, partsOf(limits)]).toEqual([tries, parts]);
 });
