@@ -360,8 +360,10 @@ export class ClientObserver implements ConnectionObserver {
     if (this.#service !== null && ID.test(headers)) {
       setBounded(this.#traffic.subjectsWithIds, subject, true);
     }
+    // If the refusal ended between two looks at the clock, the frame would be neither passed nor answered.
+    const nowMs = Date.now();
     const isRefused = (): boolean =>
-      Date.now() < this.#refusal.untilMs &&
+      nowMs < this.#refusal.untilMs &&
       this.#refusal.fits({ subject, label, identity: identityOf(frame, label) }) &&
       connection.isOpen;
     // The refusal may begin with this very frame.

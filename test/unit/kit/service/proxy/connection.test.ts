@@ -372,3 +372,19 @@ it("a publish with a client's reply subject can be refused", () => {
   there.write(frame('PUB orders _INBOX.1', 'tea'));
   expect(observer.refused).toBe(1);
 });
+
+it('a publish is either refused or passed on, whenever the refusal ends', async () => {
+  let nowMs = 0;
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => nowMs++);
+  onTestFinished(() => clock.mockRestore());
+  const fates = new Set<string>();
+  for (let afterMs = 0; afterMs < 20; afterMs++) {
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    const connection = new Connection(observer, USER, () => 0);
+    connection.back.write(frame('MSG ask 1 _INBOX.1', ''));
+    observer.refuse({ fits: () => true, untilMs: nowMs + afterMs });
+    const passed = await send([frame('PUB orders _INBOX.1', 'tea')], connection);
+    fates.add(`${observer.refused} refused, ${Number(passed !== '')} passed`);
+  }
+  expect([...fates]).toEqual(['0 refused, 1 passed', '1 refused, 0 passed']);
+});
