@@ -3,7 +3,7 @@
  * change decides nothing, but a stream that is created after the upgrade behaves differently.
  */
 import { groupBy } from '../base/collections.js';
-import { numberOf, type Json } from '../base/json.js';
+import { numberOf, objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { duration } from '../base/text.js';
 import { DURATION_KEYS } from '../nats/jetstream/config-keys.js';
@@ -13,6 +13,7 @@ const DURATIONS: readonly string[] = [
   ...DURATION_KEYS,
   'ack_wait',
   'inactive_threshold',
+  'consumer_limits.inactive_threshold',
   'max_expires',
 ];
 
@@ -39,9 +40,9 @@ export function changedDefaults(
   old: readonly Created[],
   next: readonly Created[],
 ): ChangedDefault[] {
-  const answers = new Map(old.map(({ request, answer }) => [request, answer]));
-  const changes = next.flatMap(({ stream, consumer, request, answer }) => {
-    const earlier = answers.get(request);
+  const answers = new Map(old.map(({ request, answer }) => [request, flattened(answer)]));
+  const changes = next.flatMap(({ stream, consumer, request, answer: nested }) => {
+    const [earlier, answer] = [answers.get(request), flattened(nested)];
     return Object.keys(earlier ? { ...earlier, ...answer } : {}).flatMap((key) => {
       const [before = null, value = null] = [earlier![key], answer[key]];
       // Each run has its own.
@@ -64,6 +65,14 @@ export function defaultLines(changes: readonly ChangedDefault[]): string[] {
     );
     return `changed default: ${text}, in ${namesText(names)}`;
   });
+}
+
+function flattened(answer: Json): Json {
+  const limits = Object.entries(objectOf(answer['consumer_limits']));
+  return {
+    ...answer,
+    ...Object.fromEntries(limits.map(([key, value]) => [`consumer_limits.${key}`, value])),
+  };
 }
 
 function isValue(value: unknown): value is Value {

@@ -37,3 +37,10 @@ it('names a limit that only one version sets', () => {
     'changed default: max_batch from 100 to none, in c of A',
   ]);
 });
+
+it('names the limits that a stream sets for its consumers', () => {
+  const limited = created('A', { consumer_limits: { inactive_threshold: 5e9 } });
+  expect(defaultLines(changedDefaults([created('A', { consumer_limits: {} })], [limited]))).toEqual(
+    ['changed default: consumer_limits.inactive_threshold from none to 5 s, in A'],
+  );
+});
