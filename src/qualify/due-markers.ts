@@ -4,7 +4,7 @@ import { counted, grouped } from '../base/text.js';
 import { isQueue } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Published } from './ledger.js';
-import { EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
+import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import { mayHaveFilledWithMarkers } from './reach.js';
 import type { TestedStream } from './stream.js';
@@ -41,7 +41,7 @@ export function missingMarkers(
   const expired = ledger.messages.filter(
     (each): each is Published & { seq: number } =>
       each.seq !== null &&
-      each.sentMs > sinceMs &&
+      each.sentMs + shortestMs - CLOCK_SLACK_MS > sinceMs &&
       counts.get(subjectOf(each)) === 1 &&
       !marked.has(subjectOf(each)!) &&
       each.sentMs + shortestMs < Date.now() &&

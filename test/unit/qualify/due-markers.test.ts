@@ -45,7 +45,8 @@ it.each<[string, Stream, last: number, hadCrash: boolean, missing: number[]]>([
   ['markers for another subject', withMarkers(streamOf('abcdd'), 'add'), 8, false, [2]],
   ['those, and one that nobody read', withMarkers(streamOf('abcdd'), 'add'), 9, false, [1]],
   ['none, after an update has set them', withMarkersFrom(-1), 3, false, [3]],
-  ['none, before that', withMarkersFrom(1), 3, false, []],
+  ['none, for messages from before that update', withMarkersFrom(749), 3, false, [3]],
+  ['none, for those that can have expired by then', withMarkersFrom(750), 3, false, []],
   ['none, in a queue', streamOf('abc', { retention: 'interest' }), 3, false, []],
   ['none, after a purge', streamOf('abc', {}, 1), 3, false, []],
 ])('an emptied stream has %s', (_, stream, last, hadCrash, missing) => {
