@@ -231,6 +231,8 @@ export class StreamJudge {
     await Promise.all([this, ...mirrors].map((judge) => judge.#wake(inTurn)));
     // Under a tight limit, the messages for one would replace those for another.
     for (const consumer of this.#soundConsumers) await consumer.reachLimits(this.#options.signal);
+    for (const judge of [this, ...mirrors])
+      for (const consumer of judge.#soundConsumers) await consumer.tryNaks();
     for (const mirror of mirrors)
       if (mirror.#recovery.retried > 0) mirror.stream.untested.push(CALM_WORK);
   }

@@ -21,7 +21,7 @@ import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import { PERMANENT_ERRORS } from './refusals.js';
 import type { StreamsSummary } from './run.js';
-import { CONSUMER_KEY, WAITING_PULL } from './workloads/consumer.js';
+import { CONSUMER_KEY, SINGLE_PUSHES, WAITING_PULL } from './workloads/consumer.js';
 import { WORKLOADS } from './workloads/list.js';
 import { IDS_AT_ONCE } from './workloads/message-ids.js';
 import { MARKER_EXPIRY } from './workloads/time-to-live.js';
@@ -267,7 +267,7 @@ export function untestedOf(
         (result?.refusedAsFull ?? 0) === 0 &&
         WHEN_FULL,
       hasRemoved &&
-        (hasSources(config) || isSet(config['subject_delete_marker_ttl'])) &&
+        (hasSources(config) || configs.some((each) => isSet(each['subject_delete_marker_ttl']))) &&
         EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && SEVERAL_BLOCKS,
       ...featuresOf(stream),
@@ -313,7 +313,9 @@ function leavesOpen(topics: readonly string[], topic: string): boolean {
 
 /** A run that does not name a feature has a stream without it. */
 function holdsForAll(topic: string): boolean {
-  const isOfConsumer = [CONSUMER_KEY, WAITING_PULL].some((start) => topic.startsWith(start));
+  const isOfConsumer = [CONSUMER_KEY, SINGLE_PUSHES, WAITING_PULL].some((start) =>
+    topic.startsWith(start),
+  );
   return EXCUSED.includes(topic) || isOfConsumer || topic in NEVER_TESTED;
 }
 

@@ -19,6 +19,7 @@ import { foundInDelivery, SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
 import { mayHaveOverflowed } from '../reach.js';
 import { countedParts, proven, shareOf, THOUSANDTHS, type Obstacle } from '../symptoms.js';
+import { AckPauses } from './ack-pauses.js';
 import {
   DELIVERIES_UNREACHED,
   selects,
@@ -47,6 +48,7 @@ const LAPSES_MAX = 10;
 /** It also loses deliveries in a row, and may outlast the faults. */
 const DROPPED_MIN = { gaps: 4, deliveries: 10 };
 export const WAITING_PULL = 'a waiting pull of the consumer ';
+export const SINGLE_PUSHES = 'single pushes of the consumer ';
 export const CONSUMER_KEY = "the consumers' ";
 
 export interface ConsumerResult {
@@ -96,9 +98,10 @@ export class TestedConsumer implements Client, Changeable {
   readonly #redeliveryLimits: RedeliveryLimits;
   readonly #pendingLimit = new PendingLimit();
   readonly #openMessages: OpenMessages;
+  readonly #ackPauses = new AckPauses();
   /** By reading: the result of `newestMsOf`. */
   readonly #newestMs = new Map<Seen['held'], number>();
-  /** Null: nobody pulls, or it takes no such pull. */
+  /** Null: it has no worker, or takes no such pull. */
   #longPull: LongPull | null = null;
   /** Since when it has reported no work although it owes a message; null: it does not. */
   #idleSinceMs: number | null = null;
@@ -133,10 +136,16 @@ export class TestedConsumer implements Client, Changeable {
   get untested(): string[] {
     const isPendingSet = this.#pendingLimitAfter({}) < Infinity;
     return [
-      this.#longPull?.hasSkipped === true && `${WAITING_PULL}${this.name}`,
+      this.#longPull?.hasSkipped === true &&
+        `${this.#isPush ? SINGLE_PUSHES : WAITING_PULL}${this.name}`,
+      this.#redeliveryLimits.doubtsNaks && `${CONSUMER_KEY}naks`,
       this.#limitsDeliveries && !this.#redeliveryLimits.isReached && `${CONSUMER_KEY}max_deliver`,
       isPendingSet && !this.#pendingLimit.isReached && `${CONSUMER_KEY}max_ack_pending`,
     ].filter((topic) => topic !== false);
+  }
+
+  get #isPush(): boolean {
+    return Boolean(this.sent['deliver_subject']);
   }
 
   get confirmed(): number {
@@ -206,18 +215,27 @@ export class TestedConsumer implements Client, Changeable {
     await admin.createDurable(stream, { ...this.sent, ...changes }, true);
     [this.#changes, this.#repeated] = [[changes], repeated];
     this.#changedMs = Date.now();
+    this.#redeliveryLimits.forgetGoodNaks();
     this.#dueMistakes = [...MISTAKES];
   }
 
   /** Resolves after the signal. */
-  serve(admin: JetStreamAdmin, signal: AbortSignal): Promise<void> {
+  async serve(admin: JetStreamAdmin, signal: AbortSignal): Promise<void> {
     const longPull = new LongPull();
     if (LongPull.fits(this.answer)) this.#longPull = longPull;
     const consumer = { stream: this.#context.stream, config: this.answer, nextMs: longPull.nextMs };
-    return consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal);
+    const pauses = {
+      limit: this.#pendingLimitAfter({}),
+      waitMs: this.#shortestWaitNs / 1e6,
+      isWanted: () => this.#context.disturbances.areOn,
+    };
+    await Promise.all([
+      consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal),
+      this.#ackPauses.repeat(pauses, signal),
+    ]);
   }
 
-  /** A pull that already waits has to get new messages, and a redelivery unless that can be gone by then. */
+  /** A worker that only waits has to get new messages, and redeliveries unless those can be gone by then. */
   async wake(signal: AbortSignal, probing: Probing): Promise<Obstacle | null> {
     if (this.#longPull === null) return null;
     // A redelivery would wake it, too.
@@ -226,11 +244,11 @@ export class TestedConsumer implements Client, Changeable {
     const missed = await this.#longPull.firstMissed(this.#probes(probing), signal);
     this.#dueMistakes = due;
     if (missed === null) return null;
-    const text = `${this.#title} gives a waiting pull no ${missed.what}`;
+    const text = `${this.#title} ${this.#isPush ? 'pushes' : 'gives a waiting pull'} no ${missed.what}`;
     return {
       symptom: 'undelivered',
       amount: 1,
-      parts: ['waiting pulls'],
+      parts: [this.#isPush ? 'single pushes' : 'waiting pulls'],
       consumer: this.name,
       text,
     };
@@ -240,10 +258,8 @@ export class TestedConsumer implements Client, Changeable {
   async reachLimits(signal: AbortSignal): Promise<void> {
     const { publisher, mayLackMessages } = this.#context;
     const subjects = subjectsFor(this.#context, (message) => this.selects(message));
-    const limit = maxOf(this.#changes.map((each) => this.#pendingLimitAfter(each)));
-    const isNeeded =
-      limit < Infinity || this.#limitsDeliveries || this.#redeliveryLimits.doubtsNaks;
-    if (subjects.length === 0 || !isNeeded) return;
+    const limit = this.#highestPendingLimit;
+    if (subjects.length === 0 || (limit === Infinity && !this.#limitsDeliveries)) return;
     const publish = (nth = 0): Promise<Published> =>
       publisher.publish(subjects[nth % subjects.length]!, SIZE_MIN);
     const isStored = async ({ seq }: Published): Promise<boolean> =>
@@ -254,13 +270,26 @@ export class TestedConsumer implements Client, Changeable {
       this.#limitsDeliveries ? this.#shortestWaitNs / 1e6 : Infinity,
       this.#lifeMs,
     );
-    await this.#pendingLimit.reach({ limit, pendingMs, publish, isStored });
+    const waitMs = this.#shortestWaitNs / 1e6;
+    await this.#pendingLimit.reach({ limit, waitMs, pendingMs, publish, isStored });
     await this.#redeliveryLimits.reach(publish, isStored);
+    this.#dueMistakes = due;
+  }
+
+  /** If a nak has been idle, sends as many as it takes to tell. The next audit reports the result. */
+  async tryNaks(): Promise<void> {
+    const [subject] = subjectsFor(this.#context, (message) => this.selects(message));
+    if (subject === undefined || !this.#redeliveryLimits.doubtsNaks) return;
+    const due = this.#dueMistakes;
     await this.#redeliveryLimits.tryNaks(() => {
       this.#dueMistakes = ['a nak'];
-      return publish();
+      return this.#context.publisher.publish(subject, SIZE_MIN);
     });
     this.#dueMistakes = due;
+  }
+
+  get #highestPendingLimit(): number {
+    return maxOf(this.#changes.map((each) => this.#pendingLimitAfter(each)));
   }
 
   /** Its own `max_ack_pending` with these changes, or else that of its stream's `consumer_limits`. */
@@ -313,11 +342,15 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   #probes(probing: Probing): Probe[] {
-    const ignoreNext = (): (() => boolean) => {
-      const all = this.redeliveries['the ack wait'];
+    const mistakeNext = (cause: Cause): (() => boolean) => {
+      const all = this.redeliveries[cause];
       const { length: from } = all;
-      this.#dueMistakes = ['the ack wait'];
-      return () => all.slice(from).some(({ hasFailed }) => !hasFailed);
+      this.#dueMistakes = [cause];
+      return () => {
+        const since = all.slice(from);
+        const owed = since.find(({ hasFailed }) => hasFailed);
+        return since.some(({ seq, hasFailed }) => !hasFailed && seq === owed?.seq);
+      };
     };
     const mayNotReturn = this.#context.mayLackMessages() || this.#limitsDeliveries;
     const isMirror = originsOf(this.#context.configs()[0]!).length > 0;
@@ -325,7 +358,13 @@ export class TestedConsumer implements Client, Changeable {
       isCopied: isMirror ? (seq) => this.#isHeld(seq) : undefined,
       selects: (message) => this.selects(message),
       hasGot: (message) => this.#deliveries.deliveredMs(message) > 0,
-      ignoreNext: mayNotReturn ? null : ignoreNext,
+      leavesOpen: mayNotReturn
+        ? null
+        : {
+            mistakeNext,
+            limit: this.#highestPendingLimit,
+            fill: (limit, publish) => this.#pendingLimit.fill(limit, publish),
+          },
     });
   }
 
@@ -355,6 +394,7 @@ export class TestedConsumer implements Client, Changeable {
       void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
     };
     if (this.#pendingLimit.delays(message, isFirst, ack)) return;
+    if (this.#ackPauses.has(message)) return this.#ackPauses.send(message, ack);
     const mistake = ofLimit ?? this.#mistakeWith(message, isFirst);
     const note = (cause: Cause, hasFailed: boolean): void => {
       // A backlog that keeps coming must not hide a stall of all other messages.
@@ -363,7 +403,7 @@ export class TestedConsumer implements Client, Changeable {
     };
     if (!isFirst) note(this.#refused.delete(message) ? 'a nak' : 'the ack wait', false);
     if (mistake !== undefined && this.#left(message) > 0) note(mistake, true);
-    if (mistake === undefined) return ack();
+    if (mistake === undefined) return this.#ackPauses.send(message, ack);
     const [waitMs, isCalm] = [this.#shortestWaitNs / 1e6, this.#isAfterFaults(message)];
     if (mistake === 'a nak') {
       this.#refused.add(message);
@@ -541,14 +581,15 @@ export class TestedConsumer implements Client, Changeable {
     return limitOf(this.sent, 'max_deliver') < DELIVERIES_UNREACHED;
   }
 
-  /** Whether faults can have lost all the deliveries that these messages had left. */
+  /** Whether faults, or an ack wait that is shorter than a commit, can have lost all the deliveries that these messages had left. */
   #mayBeUsedUp(messages: readonly Published[], reported?: number): boolean {
     if (!this.#limitsDeliveries) return false;
     const { isUpset } = this.#context.disturbances;
+    const isSteady = this.#shortestWaitNs >= STEADY_WAIT_NS;
     return [messages, messages.filter((each) => this.#isAfterFaults(each))].every((some) => {
       const firstMs = minOf(some.map(({ sentMs }) => sentMs));
       const counts = (fromMs: number, untilMs: number): boolean =>
-        untilMs >= firstMs && isUpset(fromMs, untilMs);
+        untilMs >= firstMs && (!isSteady || isUpset(fromMs, untilMs));
       return sumOf(some, (message) => this.#left(message)) <= this.#passes.lost(counts, reported);
     });
   }

@@ -1,6 +1,7 @@
 /**
  * Each new pull wakes a consumer, and a worker sends several a second. Real clients wait on one for
- * much longer, so for a time the worker does too, and single messages have to arrive on it.
+ * much longer, so for a time the worker does too, and single messages have to arrive on it. The worker
+ * of a push consumer always waits, and gives each message the same time.
  */
 import type { Json } from '../../base/json.js';
 import { passes, poll } from '../../io/waits.js';
@@ -39,9 +40,7 @@ export class LongPull {
   /** Whether a consumer with this configuration takes such a pull. */
   static fits(config: Json): boolean {
     return (
-      !config['deliver_subject'] &&
-      limitOf(config, 'max_batch') >= BATCH_MIN &&
-      limitOf(config, 'max_expires') >= LONG_MS * 1e6
+      limitOf(config, 'max_batch') >= BATCH_MIN && limitOf(config, 'max_expires') >= LONG_MS * 1e6
     );
   }
 

@@ -14,11 +14,15 @@ const PENDING_MAX = 1_000;
 const BEYOND = 5;
 const AT_ONCE = 100;
 const UNTIL_FULL = { withinMs: 5_000, everyMs: 5 };
+/** The pull that waits must not end meanwhile. */
+const FOR_THE_OTHERS = { withinMs: 1_000, everyMs: 5 };
 /** A further delivery would have come by then. */
-const WATCHED = { withinMs: 2 * PULL_MS, everyMs: 5 };
+const WATCHED_MS = 2 * PULL_MS;
 
 export interface Crowd {
   readonly limit: number;
+  /** The ack wait. */
+  readonly waitMs: number;
   /** How long after its publish a message is sure to stay pending. */
   readonly pendingMs: number;
   /** A message for this consumer. */
@@ -48,10 +52,18 @@ export class PendingLimit {
     return true;
   }
 
-  async reach({ limit, pendingMs, publish, isStored }: Crowd): Promise<void> {
+  /** Sends one message more than the limit allows, and lets the worker acknowledge once it has the others. */
+  fill(limit: number, publish: () => Promise<Published>): Promise<Published[]> {
+    return this.#delaying(async () => {
+      const sent = await Promise.all(Array.from({ length: limit + 1 }, () => publish()));
+      await poll(FOR_THE_OTHERS, () => this.#delayed.size >= limit);
+      return sent;
+    });
+  }
+
+  async reach({ limit, waitMs, pendingMs, publish, isStored }: Crowd): Promise<void> {
     if (limit > PENDING_MAX) return;
-    this.#fromMs = Date.now();
-    try {
+    await this.#delaying(async () => {
       const sent: Published[] = [];
       while (sent.length < limit + BEYOND && sent.every(({ seq }) => seq !== null)) {
         const length = Math.min(AT_ONCE, limit + BEYOND - sent.length);
@@ -64,17 +76,28 @@ export class PendingLimit {
       };
       await findStored();
       if (stored.length <= limit) return;
-      if (await poll(UNTIL_FULL, () => this.#delayed.size >= limit))
-        await poll(WATCHED, () => this.#delayed.size >= sent.length);
-      const delivered = new Map(this.#delayed);
-      // A removal makes room, so only a message that is stored after the last delivery counts.
-      await findStored();
-      const lastMs = maxOf(Array.from(delivered.values(), ({ atMs }) => atMs));
-      const { length: pending } = stored.filter(
-        (each) => delivered.has(each) && each.sentMs + pendingMs > lastMs,
-      );
-      this.isReached ||= pending >= limit && stored.length > limit;
-      if (pending > limit) this.#excess ??= { limit, pending };
+      await poll(UNTIL_FULL, () => this.#delayed.size >= limit);
+      // The second look follows the redeliveries, which make no room.
+      for (const withinMs of [WATCHED_MS, waitMs]) {
+        await poll({ withinMs, everyMs: 5 }, () => this.#delayed.size >= sent.length);
+        const delivered = new Map(this.#delayed);
+        // A removal makes room, so only a message that is stored after the last delivery counts.
+        await findStored();
+        const lastMs = maxOf(Array.from(delivered.values(), ({ atMs }) => atMs));
+        const { length: pending } = stored.filter(
+          (each) => delivered.has(each) && each.sentMs + pendingMs > lastMs,
+        );
+        this.isReached ||= pending >= limit && stored.length > limit;
+        if (pending > limit) this.#excess ??= { limit, pending };
+        if (pending !== limit) return;
+      }
+    });
+  }
+
+  async #delaying<T>(work: () => Promise<T>): Promise<T> {
+    this.#fromMs = Date.now();
+    try {
+      return await work();
     } finally {
       this.#fromMs = Infinity;
       for (const { ack } of this.#delayed.values()) ack();

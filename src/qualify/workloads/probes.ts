@@ -5,9 +5,13 @@ import { poll } from '../../io/waits.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
 import { WAIT_NS_MAX } from './consumer-config.js';
 import type { Probe } from './long-pull.js';
+import type { PendingLimit } from './pending-limit.js';
+import type { Cause } from './redelivery-limits.js';
 import type { Context } from './workload.js';
 
 const SUBJECTS_MAX = 4;
+/** A higher `max_ack_pending` is not filled, because that could fill the pull too. */
+const FILLED_MAX = 100;
 const HEADERS = { 'Lockstep-Probe': '1' };
 const OLD_PULL_MS = 4_000;
 const FOR_THE_COPY = { withinMs: 3_000, everyMs: 20 };
@@ -25,8 +29,14 @@ interface Worker {
   readonly hasGot: (message: Published) => boolean;
   /** Set for a mirror: whether it holds a sequence. Only then is the delivery due. */
   readonly isCopied?: ((seq: number) => Promise<boolean>) | undefined;
-  /** Makes it ignore its next message, and returns whether that has come again. Null: it need not. */
-  readonly ignoreNext: (() => () => boolean) | null;
+  /** Null: a message that it leaves open need not come again. */
+  readonly leavesOpen: {
+    /** Makes it ignore or refuse its next message, and returns whether that has come again. */
+    readonly mistakeNext: (cause: Cause) => () => boolean;
+    /** Its `max_ack_pending`. */
+    readonly limit: number;
+    readonly fill: PendingLimit['fill'];
+  } | null;
 }
 
 /** The subjects of the load that a consumer selects. */
@@ -43,7 +53,7 @@ export function subjectsFor(
 export function probesOf(
   { publisher, ledger }: Pick<Context, 'publisher' | 'ledger'>,
   { inARow, inTurn }: Probing,
-  { selects, hasGot, isCopied, ignoreNext }: Worker,
+  { selects, hasGot, isCopied, leavesOpen }: Worker,
 ): Probe[] {
   const own = subjectsFor({ publisher, ledger }, selects);
   const [first] = own;
@@ -68,18 +78,39 @@ export function probesOf(
     },
   });
   const plainOn = (subject: string): Probe => probeOf(() => publisher.publish(subject, SIZE_MIN));
-  const redeliveryAfter = (ignore: () => () => boolean): Probe => ({
-    what: 'redelivery',
-    dueMs: WAIT_NS_MAX / 1e6,
-    send: async () => {
-      const hasReturned = ignore();
-      return (await isDue(await publisher.publish(first, SIZE_MIN))) ? hasReturned : null;
-    },
-  });
+  const ofOpenMessages = ({
+    mistakeNext,
+    limit,
+    fill,
+  }: NonNullable<typeof leavesOpen>): Probe[] => {
+    const publish = (): Promise<Published> => publisher.publish(first, SIZE_MIN);
+    const redeliveryAfter = (cause: Cause): Probe => ({
+      what: `redelivery after ${cause}`,
+      // Another check finds a nak that only the ack wait answers.
+      dueMs: WAIT_NS_MAX / 1e6,
+      send: async () => {
+        const hasReturned = mistakeNext(cause);
+        return (await isDue(await publish())) ? hasReturned : null;
+      },
+    });
+    const afterAcks: Probe = {
+      what: 'message after an acknowledgement has made room',
+      send: async () => {
+        const sent = await fill(limit, publish);
+        for (const each of sent) if (!(await isDue(each))) return null;
+        return () => sent.every(hasGot);
+      },
+    };
+    return [
+      redeliveryAfter('the ack wait'),
+      redeliveryAfter('a nak'),
+      ...(limit <= FILLED_MAX ? [afterAcks] : []),
+    ];
+  };
   return [
     ...spread(own, SUBJECTS_MAX).map(plainOn),
     probeOf(async () => (await publisher.send(first, HEADERS)).message),
-    ...(ignoreNext === null ? [] : [redeliveryAfter(ignoreNext)]),
+    ...(leavesOpen === null ? [] : ofOpenMessages(leavesOpen)),
     { ...plainOn(first), ageMs: OLD_PULL_MS },
     // A server may look at its old pulls only after a delivery.
     ...Array.from({ length: inARow }, (_, at) => plainOn(own[at % own.length]!)),

@@ -1,7 +1,7 @@
 /**
  * A consumer delivers a message no more often than `max_deliver`, and not again before its ack wait
  * is over, except after a nak. To reach that limit, the worker gives up two messages after the faults. It refuses each
- * delivery of one, and of the other each but the last, which it ignores.
+ * delivery of one, and of the other each but the first and the last, which it ignores.
  */
 import { counted, grouped } from '../../base/text.js';
 import { poll } from '../../io/waits.js';
@@ -29,7 +29,7 @@ const IDLE_SHARE = 0.75;
 const IDLE_NAKS_MAX = 5;
 /** Two ack waits were cut short if they ended within this many. */
 const TWO_WAITS_MIN = 1.25;
-const UNTIL_USED_UP = { withinMs: 5_000, everyMs: 5 };
+const UNTIL_USED_UP = { withinMs: 5_000 + WAIT_NS_MAX / 1e6, everyMs: 5 };
 /** A further delivery would have come by then. */
 const WATCHED_MS: Readonly<Record<Cause, number>> = {
   'a nak': 2 * PULL_MS,
@@ -37,7 +37,7 @@ const WATCHED_MS: Readonly<Record<Cause, number>> = {
 };
 
 interface GivenUp {
-  /** What the last delivery gets. */
+  /** What the first and the last delivery get. */
   readonly end: Cause;
   message?: Published;
   seq?: number;
@@ -57,7 +57,7 @@ export class RedeliveryLimits {
   /** Those whose latest delivery got a nak. */
   readonly #refused = new Map<Published, { readonly untilMs: number; readonly isCalm: boolean }>();
   /** The redeliveries after a nak. */
-  readonly #naks: { readonly isLate: boolean; readonly isCalm: boolean }[] = [];
+  #naks: { readonly isLate: boolean; readonly isCalm: boolean }[] = [];
   /** The messages of which the worker has ignored each delivery, while those are one or two. */
   readonly #neglected = new Map<Published, { readonly attempt: number; readonly waitMs: number }>();
   /** The third deliveries of those. */
@@ -78,7 +78,7 @@ export class RedeliveryLimits {
       this.#tooOften.add(seq);
     if (own === undefined || this.#tooOften.has(seq)) return undefined;
     own.isUsedUp ||= attempt === this.#maxDeliver;
-    return attempt < this.#maxDeliver ? 'a nak' : own.end;
+    return attempt < this.#maxDeliver && !isFirst ? 'a nak' : own.end;
   }
 
   #noteReturn(message: Published, seq: number, attempt: number): void {
@@ -136,6 +136,11 @@ export class RedeliveryLimits {
   /** Whether a nak was idle, and none has been shown to work since the faults. */
   get doubtsNaks(): boolean {
     return this.#naks.some(({ isLate }) => isLate) && this.#calmNaks.every(({ isLate }) => isLate);
+  }
+
+  /** An update can break what has worked. */
+  forgetGoodNaks(): void {
+    if (!this.doubtsNaks) this.#naks = [];
   }
 
   /** @param refuse  publishes a message that the worker refuses once */

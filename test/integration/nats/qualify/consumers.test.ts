@@ -11,6 +11,7 @@ import { CALM_WORK } from '../../../../src/qualify/untested.js';
 import { ConsumerReplicas } from '../../../../src/qualify/workloads/consumer-replicas.js';
 import { CONSUMER_KEY, TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { LongPull } from '../../../../src/qualify/workloads/long-pull.js';
+import { PendingLimit } from '../../../../src/qualify/workloads/pending-limit.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, SHOWN, type Harm } from './harmed.js';
 
@@ -100,6 +101,74 @@ onServers('consumers of a scenario', () => {
       { symptom: 'undelivered', parts: expect.arrayContaining([part]) },
     ]);
     expect(reasons.join()).toContain(text);
+  });
+
+  it.each(['redelivery after a nak', 'message after an acknowledgement'])(
+    'a consumer that pushes no %s is found',
+    async (text) => {
+      const [{ take }, { fill }] = [TestedConsumer.prototype, PendingLimit.prototype];
+      const beyondLimit: number[] = [];
+      using wake = vi.spyOn(TestedConsumer.prototype, 'wake');
+      using _fill = vi.spyOn(PendingLimit.prototype, 'fill').mockImplementation(function (
+        this: PendingLimit,
+        limit,
+        publish,
+      ) {
+        let left = limit;
+        return fill.call(this, limit, async () => {
+          const isLast = left-- === 0;
+          const message = await publish();
+          if (isLast) beyondLimit.push(message.seq!);
+          return message;
+        });
+      });
+      using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+        this: TestedConsumer,
+        delivery,
+      ) {
+        const refused = this.redeliveries['a nak'].map(({ seq }) => seq);
+        const isLost = (text.endsWith('nak') ? refused : beyondLimit).includes(delivery!.seq);
+        if (wake.mock.calls.length > 0 && isLost) void delivery!.ack();
+        else take.call(this, delivery);
+      });
+      const config = { durable_name: 'books', deliver_subject: 'x', max_ack_pending: 20 };
+      const streams = [{ config: { name: 'S' }, consumers: [{ config }] }];
+      const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '5s' } });
+      expect(summary.streams[0]!.reasons.join()).toContain(`its consumer books pushes no ${text}`);
+    },
+  );
+
+  it('ignored naks are found in a mirror, and named in a stream with sources', async () => {
+    const { take } = TestedConsumer.prototype;
+    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      take.call(this, { ...delivery!, nak: () => undefined });
+    });
+    const streams = [
+      { config: { name: 'S' } },
+      { config: { name: 'M', mirror: { name: 'S' } }, consumers: ['books'] },
+      { config: { name: 'A', sources: [{ name: 'S' }] }, consumers: ['books'] },
+    ];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary.streams[1]!.symptoms).toMatchObject([{ parts: ['naks'] }]);
+    expect(summary.notTestedByStream['A']).toContain(`${CONSUMER_KEY}naks`);
+  });
+
+  it('deliveries that a very short ack wait replaces are no skip', async () => {
+    const { take } = TestedConsumer.prototype;
+    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      if (![10, 20].includes(delivery!.seq)) take.call(this, delivery);
+    });
+    const config = { durable_name: 'books', ack_wait: 50e6, max_deliver: 2 };
+    const streams = [{ config: { name: 'S' }, consumers: [{ config }] }];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary.streams[0]!.symptoms).toEqual([]);
+    expect(summary.notTested.join()).toContain('skips by consumers');
   });
 
   it('a mirror that does not wake the pulls of its consumer is found', async () => {

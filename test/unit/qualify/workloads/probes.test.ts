@@ -12,7 +12,7 @@ it('no consumer sends its message before that of another is delivered', async ()
     return Promise.resolve({ ...ledger.add(subject, size, 0), seq: 1 });
   };
   const context = { ledger, publisher: { subjects: ['s'], publish } as never };
-  const worker = { selects: () => true, hasGot: () => events.push('got') > 0, ignoreNext: null };
+  const worker = { selects: () => true, hasGot: () => events.push('got') > 0, leavesOpen: null };
   const probing = { inARow: 1, inTurn: pLimit(1) };
   await Promise.all([1, 2].map(() => probesOf(context, probing, worker)[0]!.send()));
   expect(events.slice(0, 3)).toEqual(['sent', 'got', 'sent']);

@@ -123,3 +123,32 @@ it.each<[afterMs: number, tries: number, parts: string[]]>([
   });
   expect([ledger.messages.length - 1, partsOf(limits)]).toEqual([tries, parts]);
 });
+
+it('a good nak does not excuse the idle ones after an update', () => {
+  const [limits, ledger] = [new RedeliveryLimits(Infinity), new Ledger(0)];
+  for (const afterMs of [5, ...Array<number>(5).fill(2_000)]) {
+    const message = ledger.add('a', 16, 0);
+    const now = vi.spyOn(Date, 'now').mockReturnValue(0);
+    limits.noteRefused(message, 2_000, true);
+    now.mockReturnValue(afterMs);
+    limits.note(message, { seq: 1, attempt: 2 }, false);
+    limits.forgetGoodNaks();
+  }
+  expect(partsOf(limits)).toEqual(['naks']);
+});
+
+it('a server that counts only naks toward max_deliver is refuted', async () => {
+  const [limits, ledger] = [new RedeliveryLimits(3), new Ledger(0)];
+  const publish = (): Promise<Published> => {
+    const message = ledger.add('a', 16, 0);
+    const seq = ledger.messages.length;
+    for (let attempt = 1, isFirst = true, isOver = false; !isOver; isFirst = false) {
+      const mistake = limits.note(message, { seq, attempt }, isFirst);
+      isOver = attempt === 3;
+      if (mistake === 'a nak') attempt++;
+    }
+    return Promise.resolve({ ...message, seq });
+  };
+  await limits.reach(publish, () => Promise.resolve(true));
+  expect(partsOf(limits)).toEqual(['max_deliver']);
+});
