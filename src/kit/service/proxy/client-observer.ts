@@ -374,13 +374,20 @@ export class ClientObserver implements ConnectionObserver {
     const { body = null, isOutage = false, unanswered = 0 } = this.#refusal;
     const isAnswered = reply !== null && this.#refused >= unanswered;
     // With the reply subject of a request that it has received, the response is for that client.
-    if (isAnswered && !connection.respond(reply, body) && !this.#traffic.received.has(reply))
+    if (isAnswered && !this.#respond(connection, reply, body) && !this.#traffic.received.has(reply))
       return false;
     this.#refused++;
     if (isOutage && reply !== null)
       this.#process.expectLateRetry(this.#traffic.requests.get(reply)!);
     if (isAnswered) this.#pass({ kind: 'refusal', subject, label }, true);
     return false;
+  }
+
+  /** A server tells only the connection of a request that it has no responders. False: the client awaits no response. */
+  #respond(own: Connection, reply: string, body: string | null): boolean {
+    if (own.respond(reply, body)) return true;
+    const other = this.connections.find((each) => each.canReceive(reply));
+    return other !== undefined && (body === null || other.respond(reply, body));
   }
 
   #awaitResponse(frame: MessageFrame, label: string, mayBeStored: boolean, on: Connection): void {

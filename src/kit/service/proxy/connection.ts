@@ -95,10 +95,8 @@ export class Connection implements Tap {
    * @param body  null: "no responders"
    */
   respond(reply: string, body: string | null): boolean {
-    const fitting = [...this.subscriptions, ...this.#ending].filter(([, each]) =>
-      matches(each, reply),
-    );
-    if (fitting.length === 0 || !this.#isOpen || this.back.writableEnded) return false;
+    const fitting = this.#receiversOf(reply);
+    if (fitting.length === 0) return false;
     // Its inbox may lie within a wider subscription, or have the name of one that is used up.
     const most = maxOf(fitting.map(([, subject]) => literalsOf(subject)));
     const { length } = NO_RESPONDERS;
@@ -109,6 +107,15 @@ export class Connection implements Tap {
           : `MSG ${reply} ${sid} ${Buffer.byteLength(body)}\r\n${body}\r\n`,
       );
     return true;
+  }
+
+  canReceive(subject: string): boolean {
+    return this.#receiversOf(subject).length > 0;
+  }
+
+  #receiversOf(subject: string): [sid: string, subscription: string][] {
+    if (!this.#isOpen || this.back.writableEnded) return [];
+    return [...this.subscriptions, ...this.#ending].filter(([, each]) => matches(each, subject));
   }
 
   /** Announces lame-duck mode in place of its server. False: the client cannot receive that. */

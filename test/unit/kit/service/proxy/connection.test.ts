@@ -373,6 +373,19 @@ it("a publish with a client's reply subject can be refused", () => {
   expect(observer.refused).toBe(1);
 });
 
+it.each([
+  [{ body: '{}' }, 'MSG _INBOX.1 7 2\r\n{}\r\n'],
+  [{}, ''],
+])('a client that listens on another connection meets the refusal %j', (refusal, response) => {
+  const observer = new ClientObserver(new Traffic(), 'worker');
+  const [sender, listener] = [1, 2].map(() => new Connection(observer, USER, () => 0));
+  observer.onOpen(listener!);
+  listener!.there.write('SUB _INBOX.* 7\r\n');
+  observer.refuse({ fits: () => true, untilMs: Infinity, ...refusal });
+  sender!.there.write(frame('PUB orders _INBOX.1', 'tea'));
+  expect([observer.refused, String(listener!.back.read() ?? '')]).toEqual([1, response]);
+});
+
 it('a publish is either refused or passed on, whenever the refusal ends', async () => {
   let nowMs = 0;
   const clock = vi.spyOn(Date, 'now').mockImplementation(() => nowMs++);
