@@ -715,7 +715,7 @@ describe('with publishes', () => {
       baselineOf(messages, { exchanges }),
     ];
     for (const baseline of baselines)
-      expect(pointsOf(baseline, 'loseAck').map(({ nth }) => nth)).toEqual([3, 6]);
+      expect(pointsOf(baseline, 'loseAck').map(({ nth }) => nth)).toEqual([3, 3, 6, 6]);
   });
 
   it('the last handler gets each moment of a signal', () => {
@@ -726,7 +726,7 @@ describe('with publishes', () => {
   it('a handler that publishes another kind gets a kill before its ack', () => {
     const baseline = publishing(inHandlers((at) => (at === 5 ? { subject: 'in.declined' } : {})));
     expect(pointsOf(baseline, 'killBeforeAck').map(({ nth }) => nth)).toContain(6);
-    expect(pointsOf(baseline, 'loseAck').map(({ nth }) => nth)).toEqual([3, 6]);
+    expect(pointsOf(baseline, 'loseAck').map(({ nth }) => nth)).toEqual([3, 3, 6, 6]);
   });
 
   it.each<[ServiceFault, number[]]>([
@@ -1620,13 +1620,23 @@ describe('the extra points', () => {
     const { trials } = planSearch(baseline, { ...optionsOf('loseAck'), extraPoints: 25 });
     const isRepeatedAfter = (proof: Proof): boolean => {
       const attempts = attemptsAt(trials.at(-1)!, baseline, true);
-      expect(attempts.next().value).toMatchObject({ expected: { goesByMessage: true } });
+      expect(attempts.next().value).toMatchObject({ expected: { aim: 'either' } });
       return !attempts.next({ failure: null, proof, trial: { elapsedMs: 1 } } as never).done;
     };
     expect([missed('unreached', ''), missed('late', '')].map(isRepeatedAfter)).toEqual([
       false,
       true,
     ]);
+  });
+
+  it('wait for their own frame once, if the count has led to another', () => {
+    const baseline = baselineOf(work([20, 20], 'serial'));
+    const { trials } = planSearch(baseline, { ...optionsOf('loseAck'), extraPoints: 25 });
+    const attempts = attemptsAt(trials.at(-1)!, baseline, true);
+    const proof = { ...proved(''), metAnotherFrame: true };
+    const run = { failure: null, proof, trial: { elapsedMs: 1 } } as never;
+    const aims = [attempts.next(), attempts.next(run), attempts.next(run)];
+    expect(aims.map(({ value }) => value?.expected.aim)).toEqual(['either', 'message', undefined]);
   });
 });
 
@@ -2009,8 +2019,8 @@ describe('the result', () => {
     const { outcome, lines, last } = resultOf(baseline, options, ({ nth }) =>
       nth === 2 ? missed('unreached', '') : proved(''),
     );
-    expect([outcome, lines[0]]).toEqual(['passed', 'passed at 5 fault points in 0 ms']);
-    expect(lines[2]).toMatch(/^ +loseAck \(shop, 4 extra points\) +each with its proof/);
+    expect([outcome, lines[0]]).toEqual(['passed', 'passed at 6 fault points in 0 ms']);
+    expect(lines[3]).toMatch(/^ +loseAck \(shop, 4 extra points\) +each with its proof/);
     expect(last).toContain('5 fault points at other messages of shop (raise extraPoints)');
     expect(last).toContain('1 fault point at other messages of shop (their trials tested nothing)');
   });

@@ -5,16 +5,41 @@
 import type { Step } from '../proxy/traffic.js';
 import { deliveryName } from './paths.js';
 
-/** Takes each counted step in turn. Whether it is the point's; null: only the count can tell. */
-export type FrameRule = (step: Step) => boolean | null;
+/** How a point finds its frame. `either`: by the count if its message is new, as one with the time in it is. */
+export type Aim = 'count' | 'either' | 'message';
 
-/** @param known  the steps that the point counts in the trial without a fault */
-export function frameRule(known: readonly Step[], nth: number): FrameRule {
-  const names = known.map(deliveryName);
-  const [all, aimed] = [new Set(names), names[nth - 1]];
-  let left = names.slice(0, nth).filter((name) => name === aimed).length;
-  return (step) => {
+export class AimedFrame {
+  /** Whether the count has chosen another frame, and the point's own has come later. */
+  wasMissed = false;
+  readonly #isByMessageOnly: boolean;
+  readonly #names: readonly string[];
+  readonly #nth: number;
+  /** Of the frames so far, and of those with the point's name. */
+  #count = 0;
+  #left: number;
+  #hasGuessed = false;
+
+  /** @param known  the steps that the point counts in the trial without a fault */
+  constructor(known: readonly Step[], nth: number, aim: Aim) {
+    this.#isByMessageOnly = aim === 'message';
+    this.#names = aim === 'count' ? [] : known.map(deliveryName);
+    this.#nth = nth;
+    this.#left = this.#names.slice(0, nth).filter((name) => name === this.#names[nth - 1]).length;
+  }
+
+  /** Takes each counted step in turn, also after the fault. Whether it can be the point's. */
+  is(step: Step): boolean {
     const name = deliveryName(step);
-    return all.has(name) ? name === aimed && --left === 0 : null;
-  };
+    const place = this.#names.indexOf(name) + 1;
+    // One that has come early must not push the point to an earlier message.
+    if (place <= this.#nth) this.#count++;
+    if (place === 0) {
+      const isGuess = !this.#isByMessageOnly && this.#count >= this.#nth;
+      this.#hasGuessed ||= isGuess && this.#left > 0;
+      return isGuess;
+    }
+    const isOwn = name === this.#names[this.#nth - 1] && --this.#left === 0;
+    this.wasMissed ||= isOwn && this.#hasGuessed;
+    return isOwn;
+  }
 }

@@ -121,8 +121,8 @@ export function checkPoint(point: FaultPoint): void {
     parsePositiveDuration('arm: refusedFor', point.refusedFor);
     if (point.refusedFirst !== true) throw ruleError('arm', 'refusedFor needs refusedFirst: true');
   }
-  if (point.staysOpen === true && fault !== 'losePublishAck')
-    throw ruleError('arm', "staysOpen needs fault: 'losePublishAck'");
+  if (point.staysOpen === true && !['loseAck', 'loseTerm', 'losePublishAck'].includes(fault))
+    throw ruleError('arm', "staysOpen needs fault: 'loseAck', 'loseTerm' or 'losePublishAck'");
   if (point.orderly === true && !fault.startsWith('loseDependency'))
     throw ruleError(
       'arm',
@@ -162,10 +162,11 @@ export function checkPoint(point: FaultPoint): void {
       point.response,
       isKilled ? ['noResponders', 'electionEnds'] : Object.keys(RESPONSES),
     );
-    if (fault !== 'refusePublish' && point.staysOpen !== true && !isKilled)
+    const losesResponse = fault === 'losePublishAck' && point.staysOpen === true;
+    if (fault !== 'refusePublish' && !losesResponse && !isKilled)
       throw ruleError(
         'arm',
-        'only refusePublish, staysOpen and refusedFirst choose a response: leave out response',
+        'only refusePublish, refusedFirst and losePublishAck with staysOpen choose a response: leave out response',
       );
   }
   if (frame !== null && (at ?? delay) !== undefined) {

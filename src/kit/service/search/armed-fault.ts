@@ -9,6 +9,7 @@ import type { Unfinished } from '../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import type { Destination, Position } from '../test-parts.js';
+import type { Aim } from './aimed-frame.js';
 import { leaveAlone, shareTheRest } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
@@ -67,8 +68,8 @@ export interface Expected extends Pick<
 > {
   /** Of the point's exchange; null: its place alone finds it. */
   readonly shape: Shape | null;
-  /** Whether the point's frame is recognised by its message, and not only by its count. */
-  readonly goesByMessage?: boolean;
+  /** Default: by the count. */
+  readonly aim?: Aim;
   /** For how long the test does not settle without the point, as one that a timer reaches. */
   readonly lingerMs: number;
 }
@@ -113,7 +114,7 @@ export class ArmedFault {
       slowestHandlerMs: expected?.slowestHandlerMs ?? 0,
       shape: expected?.shape ?? null,
       baseline: expected,
-      goesByMessage: expected?.goesByMessage,
+      aim: expected?.aim ?? 'count',
       onHit: (hit) => void (this.#injection = this.#inject(hit)),
     });
     this.#options = options;
@@ -395,7 +396,11 @@ export class ArmedFault {
       this.#proof = () => {
         const own = withReceiver(proof(), left, on);
         return withTeam(
-          { ...own, notTested: [...own.notTested, ...this.#idleWait.unmet, ...this.#unmet] },
+          {
+            ...own,
+            notTested: [...own.notTested, ...this.#idleWait.unmet, ...this.#unmet],
+            ...(this.#trigger.hasMissedItsFrame && { metAnotherFrame: true }),
+          },
           on,
         );
       };

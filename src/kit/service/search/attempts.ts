@@ -1,6 +1,7 @@
 /** How a point is tried again if its trial tested nothing. */
 import { defined, sumOf } from '../../../base/collections.js';
 import { parsePositiveDuration } from '../../../base/units.js';
+import type { Aim } from './aimed-frame.js';
 import type { Baseline } from './baseline.js';
 import type { FaultPoint } from './fault-point.js';
 import { FAULTS } from './faults.js';
@@ -30,15 +31,20 @@ export function* attemptsAt(
   let point: FaultPoint | null = planned;
   let { shape = null, mayNotRecur: lingers = false } = goal;
   const isExtra = goal.isExtra === true;
-  let goesByMessage =
-    isExtra || ['publish', 'publishAck'].includes(FAULTS[planned.fault].frame?.at ?? '');
+  const isAtPublish = ['publish', 'publishAck'].includes(FAULTS[planned.fault].frame?.at ?? '');
+  let aim: Aim = isExtra || isAtPublish ? 'either' : 'count';
   for (let count = 1; point !== null; count++) {
     const lingerMs = lingers ? 2 * baseline.elapsedMs : 0;
     const { failure, proof, trial }: TrialRun = yield {
       point,
-      expected: { ...baseline, lingerMs, shape, goesByMessage },
+      expected: { ...baseline, lingerMs, shape, aim },
     };
     if (failure !== null || (shape === null && isHopeless(proof!, goal))) return;
+    // The points of the other messages pass over that frame.
+    if (isExtra && aim === 'either' && proof!.metAnotherFrame === true) {
+      aim = 'message';
+      continue;
+    }
     const isUnreached = proof!.miss === 'unreached';
     // Any other way leads to another message, which has its own point.
     if (isExtra && !lostRace(proof!, goal)) return;
@@ -46,9 +52,9 @@ export function* attemptsAt(
       point = isAlone ? lastResort(point, proof!) : null;
     // If the size of its request varies, as that of a batch does, the place of an exchange has to do.
     // So it is with the body of a publish.
-    else if (!isUnreached || (shape === null && !goesByMessage))
+    else if (!isUnreached || (shape === null && aim === 'count'))
       point = anotherWay(point, proof!, baseline);
-    goesByMessage &&= !isUnreached;
+    if (isUnreached) aim = 'count';
     lingers ||= isUnreached;
     shape = isUnreached && shape === goal.shape ? (goal.wordedShape ?? null) : null;
   }

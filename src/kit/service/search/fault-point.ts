@@ -83,7 +83,7 @@ export interface FaultPoint {
    * JetStream for that one message and its retries. `noLeader`: no response for that message, and then "no responders"
    * for 10 s. `noQuorum`: no response at all for 10 s. `electionEnds`: "no responders" for that one message
    * and its retries. `longElection`: the same for 10 s. `dropped`: no response for that one message and its retries,
-   * for 10 s. Each applies to all instances that share the work. With `staysOpen`, it follows the lost response.
+   * for 10 s. Each applies to all instances that share the work. Of `losePublishAck` with `staysOpen`: it follows the lost response.
    */
   readonly response?:
     | 'noResponders'
@@ -127,7 +127,7 @@ export interface FaultPoint {
   readonly refusedFirst?: boolean;
   /** With `refusedFirst`: the time from the first refusal to the kill. Default 1s. */
   readonly refusedFor?: string;
-  /** Of `losePublishAck`: only the response is lost, and the connection stays open. Default false. */
+  /** Of `loseAck`, `loseTerm` and `losePublishAck`: only that frame is lost, and the connection stays open. Default false. */
   readonly staysOpen?: boolean;
   /** Of `loseDependencyRequest` and `loseDependencyResponse`: the connection is closed in an orderly way, and not reset. Default false. */
   readonly orderly?: boolean;

@@ -26,7 +26,7 @@ import {
 } from './exchange-points.js';
 import { atEachEnd, atEachOwedPublish, atEachPublish } from './extra-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
-import { atFrames, FINAL_FRAMES } from './frame-points.js';
+import { alsoWithoutBreak, atFrames, FINAL_FRAMES } from './frame-points.js';
 import type { PointFinder } from './goal.js';
 import {
   FROM_THE_START,
@@ -136,13 +136,15 @@ function lose(at: 'ack' | 'term', frame: string, finds: string): SearchFault {
   return row({
     frame: { at, passes: false },
     hits: 'reply',
-    points: atFrames(at, { tries: 1 }),
+    points: alsoWithoutBreak(atFrames(at, { tries: 1 })),
     extraPoints: atEachEnd(at),
     disconnects: true,
-    effect: connection.breakConnections,
-    proof: connection.brokeWithTheAck,
-    happens: `The connection breaks before ${frame} arrives, and the service goes on running.`,
-    shows: 'The connection was reset at that frame. A pass says whether the message came again.',
+    effect: connection.loseAck,
+    proof: connection.lostTheAck,
+    happens:
+      `The connection breaks before ${frame} arrives, and the service goes on running. ` +
+      `A second trial (\`open connection\`) loses only the ${at}, as when the leader of the consumer crashes.`,
+    shows: `The connection was reset at that frame, or the ${at} was withheld. A pass says whether the message came again.`,
     finds,
   });
 }

@@ -5,7 +5,7 @@ import { INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { otherBranches } from './branches.js';
 import type { FaultTrigger } from './fault-point.js';
-import { absent, HIDDEN, placeIn, type PointFinder } from './goal.js';
+import { absent, goalsWith, HIDDEN, placeIn, type PointFinder } from './goal.js';
 import { byHandler, lastLike, offsetsIn } from './publish-sites.js';
 import { causeRule, partsOf, sitesIn } from './sites.js';
 
@@ -91,6 +91,18 @@ export function atFrames(
     if (goals.length > 0) return goals;
     if (baseline.isOpaque) return HIDDEN;
     return absent(toStream ? 'no service published on a subject of a stream' : NO_FRAMES[trigger]!);
+  };
+}
+
+/**
+ * A service that starts again or reloads its state after a broken connection never gets a redelivery
+ * in the state that its first delivery has left. That trial has no outage to time.
+ */
+export function alsoWithoutBreak(find: PointFinder): PointFinder {
+  return (setting) => {
+    const found = find(setting);
+    if ('cause' in found || setting.options.recoverWithin !== undefined) return found;
+    return [...found, ...goalsWith({ staysOpen: true }, found)];
   };
 }
 

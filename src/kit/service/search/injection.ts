@@ -84,6 +84,8 @@ export interface Proof {
   readonly later?: readonly Step[];
   /** The delivery that it struck. At a publish: those that were in hand. */
   readonly deliveries?: readonly string[];
+  /** It went by the count, and the frame of the point's message came later. */
+  readonly metAnotherFrame?: true;
   /** How long the handler took, if it was done too soon. */
   readonly handlerMs?: number;
   /** What the service did calls for further trials, each at this point with these fields. */

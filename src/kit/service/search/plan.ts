@@ -202,7 +202,7 @@ function keyOf({ point, goal }: PlannedTrial): string {
 }
 
 function awaitsTimeOut(point: FaultPoint): boolean {
-  return responseOf(point).isLong || point.staysOpen === true;
+  return responseOf(point).isLong || (point.fault === 'losePublishAck' && point.staysOpen === true);
 }
 
 export function isSlow(fault: ServiceFault): boolean {

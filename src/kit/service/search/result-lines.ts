@@ -99,10 +99,11 @@ function undecidedLines({ gaps, unmet, unused }: Coverage): string[] {
   }
   if (gaps.length === 0)
     return services.length > 0 ? services : ['cannot decide: no fault applies to this test'];
+  const points = gaps.map(({ trial }) => trial.point!);
   return [
     ...services,
     `cannot decide: ${counted(gaps.length, 'fault')} tested nothing`,
-    ...gaps.map(({ trial }) => `  ${pointText(trial.point!)}: ${trial.observed!}`),
+    ...gaps.map(({ trial }) => `  ${labelAmong(trial.point!, points)}: ${trial.observed!}`),
     ...new Set(gaps.flatMap(({ miss }) => ADVICE[miss] ?? [])),
   ];
 }

@@ -3,7 +3,7 @@ import { poll } from '../../../io/waits.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import type { Step } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
-import { frameRule, type FrameRule } from './aimed-frame.js';
+import { AimedFrame, type Aim } from './aimed-frame.js';
 import type { Baseline } from './baseline.js';
 import { fits, type Shape } from './exchange-shapes.js';
 import { isAtRest, type FaultPoint, type FaultTrigger } from './fault-point.js';
@@ -26,8 +26,7 @@ interface Setting {
   readonly shape: Shape | null;
   /** The trial without a fault; null: the count alone finds the point. */
   readonly baseline: Pick<Baseline, 'services' | 'streams' | 'sends'> | null;
-  /** Whether the point's frame is recognised by its message. */
-  readonly goesByMessage?: boolean | undefined;
+  readonly aim: Aim;
   /** Called once. At a frame or an exchange, that has not passed yet. */
   readonly onHit: (hit: Hit) => void;
 }
@@ -49,7 +48,7 @@ export class Trigger {
   readonly #part: ExchangePart | null;
   readonly #where: Source;
   readonly #isStray: (step: Step) => boolean;
-  readonly #isAimed: FrameRule;
+  readonly #frame: AimedFrame;
   /** The point waits until the test has sent its message of this number. With 0 it does not wait. */
   #awaited: number;
   #count = 0;
@@ -80,7 +79,7 @@ export class Trigger {
     const needsReady = setting.baseline !== null && waitsForReady(point, setting.baseline);
     const isEarly = ({ service }: Step): boolean => needsReady && !traffic.readyMs.has(service);
     this.#isStray = (step) => isElsewhere(step) || isDetour(step) || isEarly(step);
-    this.#isAimed = frameRule(setting.goesByMessage === true ? counted : [], point.nth ?? 1);
+    this.#frame = new AimedFrame(counted, point.nth ?? 1, setting.aim);
     this.#awaited = setting.baseline === null ? 0 : sentBeforeIdle(point, setting.baseline);
     traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
     traffic.onWork = (step) => {
@@ -94,6 +93,10 @@ export class Trigger {
     const nth = this.#dueAt;
     if (this.#elsewhere !== null) return { ...this.#point, ...this.#elsewhere };
     return nth === null || nth === (this.#point.nth ?? 1) ? this.#point : { ...this.#point, nth };
+  }
+
+  get hasMissedItsFrame(): boolean {
+    return this.#frame.wasMissed;
   }
 
   get needsExchange(): boolean {
@@ -183,9 +186,10 @@ export class Trigger {
 
   /** Counts the trigger. */
   #isDue(step: Step | null): boolean {
+    const isAimed = step && this.#frame.is(step);
     if (this.#isOver) return false;
     const isCounted = ++this.#count >= (this.#point.nth ?? 1);
-    if (this.#dueAt !== null || !((step && this.#isAimed(step)) ?? isCounted)) return false;
+    if (this.#dueAt !== null || !(isAimed ?? isCounted)) return false;
     if (this.#awaited > 0 || (step !== null && this.#isStray(step))) return false;
     this.#dueAt = this.#count;
     return true;

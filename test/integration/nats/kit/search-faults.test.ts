@@ -82,8 +82,14 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killAfterPublish: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],
   killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
-  loseAck: [{ mistake: 'knows only old messages', says: LOST }],
-  loseTerm: [{ mistake: 'knows only old dead letters', says: LOST }],
+  loseAck: [
+    { mistake: 'knows only old messages', says: LOST },
+    { mistake: 'reads its books only after a disconnect', says: 'staysOpen: true' },
+  ],
+  loseTerm: [
+    { mistake: 'knows only old dead letters', says: LOST },
+    { mistake: 'reads its dead letters only after a disconnect', says: 'staysOpen: true' },
+  ],
   loseReply: [
     { mistake: 'knows only old messages', sends: 'requests', says: LOST },
     {

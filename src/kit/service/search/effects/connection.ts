@@ -4,7 +4,7 @@ import { counted, duration } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
 import { matches } from '../../../../verify/selection.js';
 import type { Refusal as Rule } from '../../proxy/client-observer.js';
-import type { Step, TimedStep } from '../../proxy/traffic.js';
+import type { Step } from '../../proxy/traffic.js';
 import {
   asHarness,
   missed,
@@ -76,10 +76,8 @@ export function loseResponse(on: Injection): Promise<Break | Refusal> {
 /** @internal */
 export function lostTheResponse(seen: Break | Refusal, on: Injection): Proof {
   if ('broken' in seen) return brokeWithTheFrame(seen);
-  const { point, step, parts } = on;
-  const isWithheld = ({ kind, label, isLost }: TimedStep): boolean =>
-    isLost && kind === 'publishAck' && label === step!.label;
-  if (!parts.traffic.steps.some(isWithheld)) return missed('noEffect', 'no response was lost');
+  const { point, step } = on;
+  if (!wasWithheld(on)) return missed('noEffect', 'no response was lost');
   if (seen.refused > 0)
     return proved(`the response was lost, then ${refusedOnOpenConnection(seen, on).text}`);
   const retry = `a refused retry of a stored publish to ${step!.stream!}`;
@@ -89,10 +87,34 @@ export function lostTheResponse(seen: Break | Refusal, on: Injection): Proof {
   );
 }
 
+/**
+ * On an open connection the proxy withholds the ack or the term. The leader of a consumer can crash before it has replicated one.
+ *
+ * @internal
+ */
+export function loseAck(on: Injection): Promise<Break | Observed> {
+  const { point, service, step, parts } = on;
+  if (point.staysOpen !== true) return breakConnections(on);
+  parts.faults.add({ fault: `lost ${step!.kind}`, on: service.name }, parts.traffic.lastAcked);
+  return Promise.resolve({ endedMs: Date.now() });
+}
+
 /** @internal */
-export function brokeWithTheAck(seen: Break, on: Injection): Proof {
-  const proof = brokeWithTheFrame(seen);
-  return proof.miss === null ? cameAgain(proof.text, on) : proof;
+export function lostTheAck(seen: Break | Observed, on: Injection): Proof {
+  const { kind } = on.step!;
+  if ('broken' in seen) {
+    const proof = brokeWithTheFrame(seen);
+    return proof.miss === null ? cameAgain(proof.text, on) : proof;
+  }
+  return wasWithheld(on)
+    ? cameAgain(`the ${kind} was lost, with the connection open`, on)
+    : missed('noEffect', `no ${kind} was lost`);
+}
+
+function wasWithheld({ step, parts }: Injection): boolean {
+  return parts.traffic.steps.some(
+    ({ kind, label, isLost }) => isLost && kind === step!.kind && label === step!.label,
+  );
 }
 
 /** @internal */

@@ -1,17 +1,50 @@
 import { expect, it } from 'vitest';
+import { createPrng } from '../../../../../src/base/prng.js';
 import type { Step } from '../../../../../src/kit/service/proxy/traffic.js';
-import { frameRule } from '../../../../../src/kit/service/search/aimed-frame.js';
+import { AimedFrame, type Aim } from '../../../../../src/kit/service/search/aimed-frame.js';
 
 /** A second letter stands for the headers. */
 const stepsOf = (names: string): Step[] =>
   names.split(' ').map(([label, headersDigest]) => ({ label, headersDigest }) as Step);
 
-it.each([
-  ['a b c', 'c a b', [true, false, false]],
-  ['a b c d', 'a b d c', [false, false, false, true]],
-  ['a b a', 'a a b', [false, true, false]],
-  ['ax ay az', 'az ax ay', [true, false, false]],
-  ['a b c', 'x b y', [null, false, null]],
-])('the third of the frames %s, if they come as %s', (known, seen, expected) => {
-  expect(stepsOf(seen).map(frameRule(stepsOf(known), 3))).toEqual(expected);
+function aimAt(known: string, seen: string, nth: number, aim: Aim): [at: number, missed: boolean] {
+  const frame = new AimedFrame(stepsOf(known), nth, aim);
+  const answers = stepsOf(seen).map((step) => frame.is(step));
+  return [answers.indexOf(true) + 1, frame.wasMissed];
+}
+
+it.each<[string, string, Aim, number, boolean]>([
+  ['a b c', 'c a b', 'either', 1, false],
+  ['a b c', 'c a b', 'count', 3, false],
+  ['a b c d', 'a b d c', 'either', 4, false],
+  ['a b a', 'a a b', 'either', 2, false],
+  ['ax ay az', 'az ax ay', 'either', 1, false],
+  ['a b c', 'x b y', 'either', 3, false],
+  ['a b c', 'c x y', 'either', 1, false],
+  ['a b c d', 'd x y z', 'either', 4, false],
+  ['a b c d', 'x y z c', 'either', 3, true],
+  ['a b c d', 'x y z c', 'message', 4, false],
+])('the third of the frames %s, if they come as %s, by %s', (known, seen, aim, at, missed) => {
+  expect(aimAt(known, seen, 3, aim)).toEqual([at, missed]);
+});
+
+it('the points meet each frame, if one that is known moves among new ones', () => {
+  const prng = createPrng(1);
+  for (let round = 0; round < 200; round++) {
+    const length = 2 + prng.below('length', 8);
+    const known = 'abcdefghi'.slice(0, length).split('');
+    const steady = known[prng.below('steady', length)]!;
+    const seen = known.filter((each) => each !== steady).map((each) => each.toUpperCase());
+    seen.splice(prng.below('place', length), 0, steady);
+    const met = known.flatMap((_, at) => {
+      const by = (aim: Aim): [number, boolean] =>
+        aimAt(known.join(' '), seen.join(' '), at + 1, aim);
+      const [first, wasMissed] = by('either');
+      return wasMissed ? [first, by('message')[0]] : first;
+    });
+    expect(
+      seen.filter((_, at) => !met.includes(at + 1)),
+      seen.join(' '),
+    ).toEqual([]);
+  }
 });

@@ -20,6 +20,7 @@ it.each([
   ['orderly', { fault: 'loseDependencyResponse' }, { fault: 'dependencyOutage' }],
   ['idleClose', { fault: 'dependencyOutage', at: 'idle' }, { fault: 'dependencyOutage' }],
   ['staysOpen', { fault: 'losePublishAck' }, { fault: 'losePublish' }],
+  ['staysOpen', { fault: 'loseAck' }, { fault: 'loseReply' }],
 ] as const)('%s fits %o, and not %o', (flag, fitting, other) => {
   expect(() => checkPoint({ ...fitting, [flag]: true })).not.toThrow();
   expect(() => checkPoint({ ...other, [flag]: true })).toThrow(flag);

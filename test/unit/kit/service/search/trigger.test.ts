@@ -43,6 +43,7 @@ function strike(point: FaultPoint, steps: readonly Step[], known: readonly Step[
   const trigger = new Trigger(point, {
     target,
     slowestHandlerMs: 0,
+    aim: 'count',
     shape: null,
     baseline: known && { services, streams: STREAMS, sends: [] },
     onHit: ({ step }) => struck.push(step),
@@ -107,6 +108,7 @@ it('an exchange that another instance makes is struck there, and its pin says so
     {
       target: { parts, services } as unknown as FaultTarget,
       slowestHandlerMs: 0,
+      aim: 'count',
       shape: { bytes: 100, after: null, nth: 1 },
       baseline: null,
       onHit: ({ service }) => struck.push(service.name),
@@ -147,6 +149,7 @@ it('the values of a watch do not bring an idle point before the messages that it
     {
       target: { parts: { traffic, signal: new AbortController().signal }, services } as never,
       slowestHandlerMs: 0,
+      aim: 'count',
       shape: null,
       baseline: { services: services as never, streams: STREAMS, sends: ['in.a', 'in.a', 'in.a'] },
       onHit,
