@@ -194,6 +194,7 @@ export class TestedStream {
       mayForgetAck,
       releasedMs: this.releasedMs,
       mayLackMessages: () => this.mayLackMessages,
+      mayHaveReachedLimits: () => [this, ...this.origins].some((each) => each.mayHaveReachedLimits),
       refetchRule: this.refetchRule,
     });
     this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));

@@ -14,7 +14,7 @@ import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { hasSources, limitOf, originsOf } from '../config.js';
+import { hasSources, isQueue, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
 import { mayHaveOverflowed } from '../reach.js';
@@ -271,7 +271,7 @@ export class TestedConsumer implements Client, Changeable {
       this.#lifeMs,
     );
     const waitMs = this.#shortestWaitNs / 1e6;
-    await this.#pendingLimit.reach({ limit, waitMs, pendingMs, publish, isStored });
+    await this.#pendingLimit.reach({ limit, waitMs, pendingMs, publish, isStored }, signal);
     await this.#redeliveryLimits.reach(publish, isStored);
     this.#dueMistakes = due;
   }
@@ -352,7 +352,11 @@ export class TestedConsumer implements Client, Changeable {
         return since.some(({ seq, hasFailed }) => !hasFailed && seq === owed?.seq);
       };
     };
-    const mayNotReturn = this.#context.mayLackMessages() || this.#limitsDeliveries;
+    // No workload runs meanwhile.
+    const mayNotReturn =
+      this.#context.mayHaveReachedLimits() ||
+      isQueue(this.#context.configs()[0]!) ||
+      this.#limitsDeliveries;
     const isMirror = originsOf(this.#context.configs()[0]!).length > 0;
     return probesOf(this.#context, probing, {
       isCopied: isMirror ? (seq) => this.#isHeld(seq) : undefined,
@@ -387,6 +391,8 @@ export class TestedConsumer implements Client, Changeable {
     this.#passes.noteAttempt(delivery.seq, delivery.attempt ?? 1, sinceMs);
     const isFirst = this.#deliveries.add(message, delivery, Date.now());
     const ofLimit = this.#redeliveryLimits.note(message, delivery, isFirst);
+    const [waitMs, isCalm] = [this.#shortestWaitNs / 1e6, this.#isAfterFaults(message)];
+    if (isFirst && isCalm) this.#redeliveryLimits.noteFresh(message, delivery, waitMs);
     if (isFirst) this.#openMessages.add(message, delivery.seq, Date.now());
     const ack = (): void => {
       this.#openMessages.close(message);
@@ -404,14 +410,13 @@ export class TestedConsumer implements Client, Changeable {
     if (!isFirst) note(this.#refused.delete(message) ? 'a nak' : 'the ack wait', false);
     if (mistake !== undefined && this.#left(message) > 0) note(mistake, true);
     if (mistake === undefined) return this.#ackPauses.send(message, ack);
-    const [waitMs, isCalm] = [this.#shortestWaitNs / 1e6, this.#isAfterFaults(message)];
     if (mistake === 'a nak') {
       this.#refused.add(message);
       this.#redeliveryLimits.noteRefused(message, waitMs, isCalm);
       return delivery.nak();
     }
     this.#ignoredUntilMs = Date.now() + WAIT_NS_MAX / 1e6;
-    this.#redeliveryLimits.noteIgnored(message, delivery, waitMs, isFirst && isCalm);
+    this.#redeliveryLimits.noteIgnored(message, delivery, waitMs);
   }
 
   #isAfterFaults({ sentMs }: Published): boolean {

@@ -3,11 +3,11 @@
  * limit after the faults, it gets a few more, and the worker delays its acknowledgements.
  */
 import { maxOf, pushAll } from '../../base/collections.js';
-import { counted, grouped } from '../../base/text.js';
+import { counted, duration, grouped } from '../../base/text.js';
 import { poll } from '../../io/waits.js';
 import { PULL_MS } from '../../nats/jetstream/consume.js';
 import type { Published } from '../ledger.js';
-import type { Obstacle } from '../symptoms.js';
+import { THOUSANDTHS, type Obstacle } from '../symptoms.js';
 
 /** A higher limit is not reached. */
 const PENDING_MAX = 1_000;
@@ -16,6 +16,8 @@ const AT_ONCE = 100;
 const UNTIL_FULL = { withinMs: 5_000, everyMs: 5 };
 /** The pull that waits must not end meanwhile. */
 const FOR_THE_OTHERS = { withinMs: 1_000, everyMs: 5 };
+/** As long as a stall. */
+const FOR_A_REDELIVERY = { withinMs: 40_000, everyMs: 20 };
 /** A further delivery would have come by then. */
 const WATCHED_MS = 2 * PULL_MS;
 
@@ -43,11 +45,15 @@ export class PendingLimit {
   /** Each with the time of its first delivery, and the acknowledgement of its latest. */
   readonly #delayed = new Map<Published, { readonly atMs: number; readonly ack: () => void }>();
   #excess: Excess | null = null;
+  /** How many deliveries of those have followed the first. */
+  #redeliveries = 0;
+  #isBlocked = false;
 
   /** True: `ack` is called later. */
   delays(message: Published, isFirst: boolean, ack: () => void): boolean {
     const earlier = this.#delayed.get(message);
     if (earlier === undefined && !(isFirst && message.sentMs >= this.#fromMs)) return false;
+    if (earlier !== undefined) this.#redeliveries++;
     this.#delayed.set(message, { atMs: earlier?.atMs ?? Date.now(), ack });
     return true;
   }
@@ -61,7 +67,10 @@ export class PendingLimit {
     });
   }
 
-  async reach({ limit, waitMs, pendingMs, publish, isStored }: Crowd): Promise<void> {
+  async reach(
+    { limit, waitMs, pendingMs, publish, isStored }: Crowd,
+    signal: AbortSignal,
+  ): Promise<void> {
     if (limit > PENDING_MAX) return;
     await this.#delaying(async () => {
       const sent: Published[] = [];
@@ -91,11 +100,17 @@ export class PendingLimit {
         if (pending > limit) this.#excess ??= { limit, pending };
         if (pending !== limit) return;
       }
+      // After a crash of its worker, only redeliveries let a full consumer go on.
+      if (pendingMs < 2 * FOR_A_REDELIVERY.withinMs) return;
+      if (await poll(FOR_A_REDELIVERY, () => this.#redeliveries > 0 || signal.aborted)) return;
+      await findStored();
+      this.#isBlocked ||= stored.some((each) => this.#delayed.has(each));
     });
   }
 
   async #delaying<T>(work: () => Promise<T>): Promise<T> {
     this.#fromMs = Date.now();
+    this.#redeliveries = 0;
     try {
       return await work();
     } finally {
@@ -108,11 +123,25 @@ export class PendingLimit {
   /** @param other  one that was seen at another time */
   obstacles(title: string, other: Excess | null): Obstacle[] {
     const excess = this.#excess ?? other;
-    if (excess === null) return [];
+    if (excess === null) return this.#blockage(title);
     const { limit, pending } = excess;
     const what = `${counted(pending, 'message')} without an acknowledgement`;
     const text = `${title} delivered ${what}, with a max_ack_pending of ${grouped(limit)}`;
     const amount = pending - limit;
     return [{ symptom: 'exceeded', amount, parts: ['max_ack_pending'], isFinal: true, text }];
+  }
+
+  #blockage(title: string): Obstacle[] {
+    if (!this.#isBlocked) return [];
+    const text = `for ${duration(FOR_A_REDELIVERY.withinMs)} at its max_ack_pending ${title} delivered nothing again`;
+    return [
+      {
+        symptom: 'undelivered',
+        amount: THOUSANDTHS,
+        parts: ['max_ack_pending'],
+        isFinal: true,
+        text,
+      },
+    ];
   }
 }

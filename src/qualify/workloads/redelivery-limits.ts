@@ -45,15 +45,17 @@ interface GivenUp {
   isUsedUp: boolean;
 }
 
-type Numbers = Pick<Delivery, 'seq' | 'attempt'>;
+type Numbers = Pick<Delivery, 'seq' | 'attempt'> & Partial<Pick<Delivery, 'deliverySeq'>>;
 
 export class RedeliveryLimits {
   /** Whether both messages were used up, and stayed in the stream while they were watched. */
   isReached = false;
   readonly #maxDeliver: number;
   readonly #givenUp: GivenUp[] = [];
-  /** The messages of which only the first delivery has come and was ignored, with the servers' count. */
-  readonly #ignored = new Map<Published, { readonly attempt: number; readonly untilMs: number }>();
+  /** The messages from after the faults of which only the first delivery has come, and got no nak. */
+  readonly #fresh = new Map<Published, Required<Numbers> & { readonly untilMs: number }>();
+  /** Those that came again too soon under a later number, and with the same count. A new leader can do that to a few. */
+  readonly #doubled: number[] = [];
   /** Those whose latest delivery got a nak. */
   readonly #refused = new Map<Published, { readonly untilMs: number; readonly isCalm: boolean }>();
   /** The redeliveries after a nak. */
@@ -70,8 +72,9 @@ export class RedeliveryLimits {
   }
 
   /** Call it with each delivery. Returns the worker's mistake if it gives this message up, and else undefined. */
-  note(message: Published, { seq, attempt = 1 }: Numbers, isFirst: boolean): Cause | undefined {
-    this.#noteReturn(message, seq, attempt);
+  note(message: Published, numbers: Numbers, isFirst: boolean): Cause | undefined {
+    const { seq, attempt = 1 } = numbers;
+    this.#noteReturn(message, numbers);
     const own = this.#givenUp.find((each) => (each.message ?? (isFirst && message)) === message);
     if (own !== undefined) Object.assign(own, { message, seq, deliveries: own.deliveries + 1 });
     if (attempt > this.#maxDeliver || (own?.deliveries ?? 0) > MISCOUNTED * this.#maxDeliver)
@@ -81,12 +84,14 @@ export class RedeliveryLimits {
     return attempt < this.#maxDeliver && !isFirst ? 'a nak' : own.end;
   }
 
-  #noteReturn(message: Published, seq: number, attempt: number): void {
-    const [ignored, refused] = [this.#ignored.get(message), this.#refused.get(message)];
-    this.#ignored.delete(message);
+  #noteReturn(message: Published, { seq, attempt = 1, deliverySeq = 0 }: Numbers): void {
+    const [fresh, refused] = [this.#fresh.get(message), this.#refused.get(message)];
+    this.#fresh.delete(message);
     this.#refused.delete(message);
-    if (ignored && attempt > ignored.attempt && Date.now() < ignored.untilMs)
-      this.#tooSoon.add(seq);
+    if (fresh?.seq === seq && Date.now() < fresh.untilMs) {
+      if (attempt > fresh.attempt) this.#tooSoon.add(seq);
+      else if (deliverySeq > fresh.deliverySeq) this.#doubled.push(seq);
+    }
     if (refused) this.#naks.push({ isLate: Date.now() >= refused.untilMs, isCalm: refused.isCalm });
     const neglected = this.#neglected.get(message);
     if (neglected?.attempt === 1 && attempt === 2) return;
@@ -99,15 +104,23 @@ export class RedeliveryLimits {
       });
   }
 
+  /** Call it after `note`, with the first delivery of a message from after the faults. */
+  noteFresh(
+    message: Published,
+    { seq, attempt = 1, deliverySeq = 0 }: Numbers,
+    waitMs: number,
+  ): void {
+    const untilMs = message.sentMs + Math.min(EARLY_MS_MAX, waitMs / 2);
+    this.#fresh.set(message, { seq, attempt, deliverySeq, untilMs });
+  }
+
   noteRefused(message: Published, waitMs: number, isCalm: boolean): void {
+    this.#fresh.delete(message);
     if (waitMs >= STEADY_WAIT_NS / 1e6)
       this.#refused.set(message, { untilMs: Date.now() + IDLE_SHARE * waitMs, isCalm });
   }
 
-  /** @param isCalm  whether it is the first delivery of a message from after the faults */
-  noteIgnored(message: Published, { attempt = 1 }: Numbers, waitMs: number, isCalm: boolean): void {
-    const untilMs = message.sentMs + Math.min(EARLY_MS_MAX, waitMs / 2);
-    if (isCalm) this.#ignored.set(message, { attempt, untilMs });
+  noteIgnored(message: Published, { attempt = 1 }: Numbers, waitMs: number): void {
     if (waitMs >= STEADY_WAIT_NS / 1e6 && (attempt === 1 || this.#neglected.has(message)))
       this.#neglected.set(message, { attempt, waitMs });
   }
@@ -173,7 +186,8 @@ export class RedeliveryLimits {
     const often = `more than ${counted(this.#maxDeliver, 'time')}`;
     const early = this.#thirds.flatMap(({ seq, isEarly }) => (isEarly ? seq : []));
     const isRule = early.length >= Math.max(AS_A_RULE.count, AS_A_RULE.share * this.#thirds.length);
-    const tooSoon = [...this.#tooSoon, ...(isRule ? early : [])];
+    const doubled = this.#doubled.length >= AS_A_RULE.count ? this.#doubled : [];
+    const tooSoon = [...this.#tooSoon, ...doubled, ...(isRule ? early : [])];
     return [
       ...proven('exceeded', 'max_deliver', [...this.#tooOften], textOf(often)),
       ...proven('exceeded', 'ack_wait', tooSoon, textOf('again within its ack wait')),

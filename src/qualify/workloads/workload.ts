@@ -52,6 +52,8 @@ export interface Context {
   readonly releasedMs: NonNullable<Client['releasedMs']>;
   /** Whether a limit or a client can have removed a message. */
   readonly mayLackMessages: () => boolean;
+  /** The same for the limits alone. */
+  readonly mayHaveReachedLimits: () => boolean;
   /**
    * Returns whether a fault or an election between two times can have made it fetch a message from its
    * source again. It reads the whole ledger, so call it once for a check.

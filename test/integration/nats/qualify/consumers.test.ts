@@ -132,7 +132,8 @@ onServers('consumers of a scenario', () => {
         else take.call(this, delivery);
       });
       const config = { durable_name: 'books', deliver_subject: 'x', max_ack_pending: 20 };
-      const streams = [{ config: { name: 'S' }, consumers: [{ config }] }];
+      // What a workload removes does not excuse it.
+      const streams = [{ config: { name: 'S' }, consumers: [{ config }], workloads: ['deletes'] }];
       const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '5s' } });
       expect(summary.streams[0]!.reasons.join()).toContain(`its consumer books pushes no ${text}`);
     },
@@ -204,6 +205,20 @@ onServers('consumers of a scenario', () => {
           notTestedByStream['S']!.filter((topic) => topic.startsWith(CONSUMER_KEY)),
         ),
       ).toEqual([[], [`${CONSUMER_KEY}max_ack_pending`]]);
+    });
+
+    it('a full consumer that delivers nothing again is found', async () => {
+      const { take } = TestedConsumer.prototype;
+      using reach = vi.spyOn(PendingLimit.prototype, 'reach');
+      using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+        this: TestedConsumer,
+        delivery,
+      ) {
+        const isFull = reach.mock.settledResults.at(-1)?.type === 'incomplete';
+        if (!isFull || delivery!.attempt === 1) take.call(this, delivery);
+      });
+      const { streams } = await runWith({ max_ack_pending: 20 });
+      expect(streams[0]!.reasons.join()).toContain('its consumer books delivered nothing again');
     });
 
     it.each([

@@ -17,6 +17,9 @@ it('a consumer that takes a redelivery for room exceeds its limit', async () => 
     if (message === ledger.messages[0] && ++looks === 2) ledger.messages.slice(2).forEach(deliver);
     return Promise.resolve(true);
   };
-  await limit.reach({ limit: 2, waitMs: 1, pendingMs: Infinity, publish, isStored });
+  await limit.reach(
+    { limit: 2, waitMs: 1, pendingMs: Infinity, publish, isStored },
+    new AbortController().signal,
+  );
   expect(limit.obstacles('it', null)).toMatchObject([{ parts: ['max_ack_pending'], amount: 5 }]);
 });

@@ -12,9 +12,9 @@ it.each<[afterMs: number, attempt: number, parts: string[]]>([
   [500, 2, []],
   // A new leader may have forgotten the first delivery.
   [499, 1, []],
-])('an ignored message comes again after %i ms as attempt %i', (afterMs, attempt, parts) => {
+])('a message comes again after %i ms as attempt %i', (afterMs, attempt, parts) => {
   const [limits, message] = [new RedeliveryLimits(Infinity), new Ledger(0).add('a', 16, 0)];
-  limits.noteIgnored(message, { seq: 1, attempt: 1 }, 2_000, true);
+  limits.noteFresh(message, { seq: 1, attempt: 1 }, 2_000);
   vi.spyOn(Date, 'now').mockReturnValue(afterMs);
   limits.note(message, { seq: 1, attempt }, false);
   expect(partsOf(limits)).toEqual(parts);
@@ -82,7 +82,7 @@ it.each<[string, early: number, usual: number, second: 'ignored' | 'refused', pa
       const delivery = { seq, attempt: at + 1 };
       limits.note(message, delivery, at === 0);
       if (at === 1 && second === 'refused') limits.noteRefused(message, 2_000, false);
-      else limits.noteIgnored(message, delivery, 2_000, false);
+      else limits.noteIgnored(message, delivery, 2_000);
     }
   }
   expect(partsOf(limits)).toEqual(parts);
@@ -151,4 +151,20 @@ it('a server that counts only naks toward max_deliver is refuted', async () => {
   };
   await limits.reach(publish, () => Promise.resolve(true));
   expect(partsOf(limits)).toEqual(['max_deliver']);
+});
+
+it.each<[count: number, laterBy: number, parts: string[]]>([
+  [10, 1, ['ack_wait']],
+  [9, 1, []],
+  // A new leader uses the numbers again that it has forgotten.
+  [10, 0, []],
+])('%i first deliveries are repeated at once, %i numbers later', (count, laterBy, parts) => {
+  const [limits, ledger] = [new RedeliveryLimits(Infinity), new Ledger(0)];
+  vi.spyOn(Date, 'now').mockReturnValue(5);
+  for (let seq = 1; seq <= count; seq++) {
+    const message = ledger.add('a', 16, 0);
+    limits.noteFresh(message, { seq, attempt: 1, deliverySeq: 2 * seq }, 2_000);
+    limits.note(message, { seq, attempt: 1, deliverySeq: 2 * seq + laterBy }, false);
+  }
+  expect(partsOf(limits)).toEqual(parts);
 });
