@@ -442,6 +442,13 @@ export class ClientObserver implements ConnectionObserver {
     const passes = this.finish(step, connection, withEarlier);
     if (passes) record.addAck(seq, kind, kind === 'nak' ? parseNakDelayMs(frame.payload) : 0);
     else record.addLostAck(seq);
+    if (passes) this.#process.onAckPassed(frame.subject);
+    else if (frame.reply !== null)
+      this.#process.onLostAckRequest(
+        frame.subject,
+        `the ${kind} of ${step.label}`,
+        connection.isOpen,
+      );
     return passes;
   }
 

@@ -37,6 +37,8 @@ export class ClientProcess {
   readonly #unanswered = new Map<string, { readonly label: string; readonly untilMs: number }>();
   /** The messages that had a response. If it sends one of these again, that is no retry. */
   readonly #answered = new Map<string, true>();
+  /** Its lost acks and terms that have asked for a confirmation, by subject, and until when it may wait for that. */
+  readonly #unconfirmed = new Map<string, { readonly label: string; readonly untilMs: number }>();
   readonly #endedPulls = new Map<string, EndedPull>();
   #hasConnected = false;
   #reconnectedMs = -Infinity;
@@ -60,7 +62,11 @@ export class ClientProcess {
   /** A message that it may still send again, because no response came; null: none. */
   get awaited(): string | null {
     const nowMs = Date.now();
-    return [...this.#unanswered.values()].find(({ untilMs }) => untilMs > nowMs)?.label ?? null;
+    return (
+      [...this.#unanswered.values(), ...this.#unconfirmed.values()].find(
+        ({ untilMs }) => untilMs > nowMs,
+      )?.label ?? null
+    );
   }
 
   /** Whether a message got no response and was not sent again, however long ago. */
@@ -167,6 +173,20 @@ export class ClientProcess {
   onResponse(key: string): void {
     this.#unanswered.delete(key);
     setBounded(this.#answered, key, true);
+  }
+
+  /**
+   * Its handler goes on until the request times out, and may then do anything.
+   *
+   * @param isSilent  the connection is still open, so nothing else can end that wait
+   */
+  onLostAckRequest(subject: string, label: string, isSilent: boolean): void {
+    const untilMs = Date.now() + (isSilent ? LATE_RETRY_WITHIN_MS : RETRY_WITHIN_MS);
+    setBounded(this.#unconfirmed, subject, { label, untilMs });
+  }
+
+  onAckPassed(subject: string): void {
+    this.#unconfirmed.delete(subject);
   }
 
   /** Waits longer for the retry of this message. */

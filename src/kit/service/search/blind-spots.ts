@@ -3,7 +3,7 @@ import { groupBy } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { counted, duration, listed } from '../../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/descriptions.js';
-import { inputsIn, type Step } from '../proxy/traffic.js';
+import { HTTP, inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { givenUpIn } from './downstream.js';
 import { furtherReplies, pathsOf, portSuffix } from './paths.js';
@@ -42,12 +42,14 @@ export function missingProcess({ name, isFunction = false }: KnownService): stri
 }
 
 /** Only after a kill does a search choose which instance gets a message. */
-export function otherInstances({ name, hasSiblings }: KnownService): string[] {
-  return hasSiblings
-    ? [
-        `which instance of ${name} gets a message, except after a kill, and work while one starts (search with one instance too)`,
-      ]
-    : [];
+export function otherInstances({ name, hasSiblings, steps }: KnownService): string[] {
+  const asked = inputsIn(steps).filter(({ subscription }) => subscription === HTTP);
+  return [
+    hasSiblings &&
+      `which instance of ${name} gets a message, except after a kill, and work while one starts (search with one instance too)`,
+    new Set(asked.map(({ service }) => service)).size > 1 &&
+      `a repeat of an HTTP request at another instance of ${name}`,
+  ].filter((text) => text !== false);
 }
 
 /** Points count the frames of all instances, and most come early. */

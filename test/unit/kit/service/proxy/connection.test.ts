@@ -401,3 +401,21 @@ it('a publish is either refused or passed on, whenever the refusal ends', async 
   }
   expect([...fates]).toEqual(['0 refused, 1 passed', '1 refused, 0 passed']);
 });
+
+it('a lost ack that asks for a confirmation is awaited until that very ack passes', () => {
+  const traffic = new Traffic();
+  const observer = new ClientObserver(traffic, 'worker');
+  const { there } = new Connection(observer, USER, () => 0);
+  const isAwaitedAfter = ([line, passes]: [string, boolean]): boolean => {
+    traffic.intercept = () => passes;
+    there.write(frame(`PUB $JS.ACK.S.c.${line}`, '+ACK'));
+    return observer.process.awaited !== null;
+  };
+  const acks: [string, boolean][] = [
+    ['1.3.1.0.0', false],
+    ['1.4.2.0.0 _INBOX.1', false],
+    ['2.4.3.0.0 _INBOX.2', true],
+    ['1.4.2.0.0 _INBOX.3', true],
+  ];
+  expect(acks.map(isAwaitedAfter)).toEqual([false, true, true, false]);
+});
