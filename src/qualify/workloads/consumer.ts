@@ -266,11 +266,8 @@ export class TestedConsumer implements Client, Changeable {
       seq !== null && (!mayLackMessages() || (await this.#isHeld(seq)));
     const due = this.#dueMistakes.splice(0);
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
-    const pendingMs = Math.min(
-      this.#limitsDeliveries ? this.#shortestWaitNs / 1e6 : Infinity,
-      this.#lifeMs,
-    );
     const waitMs = this.#shortestWaitNs / 1e6;
+    const pendingMs = Math.min(this.#limitsDeliveries ? waitMs : Infinity, this.#lifeMs);
     await this.#pendingLimit.reach({ limit, waitMs, pendingMs, publish, isStored }, signal);
     await this.#redeliveryLimits.reach(publish, isStored);
     this.#dueMistakes = due;

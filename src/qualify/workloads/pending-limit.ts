@@ -12,6 +12,7 @@ import { THOUSANDTHS, type Obstacle } from '../symptoms.js';
 /** A higher limit is not reached. */
 const PENDING_MAX = 1_000;
 const BEYOND = 5;
+const OF_THE_LIMIT = { parts: ['max_ack_pending'], isFinal: true } as const;
 const AT_ONCE = 100;
 const UNTIL_FULL = { withinMs: 5_000, everyMs: 5 };
 /** The pull that waits must not end meanwhile. */
@@ -123,25 +124,20 @@ export class PendingLimit {
   /** @param other  one that was seen at another time */
   obstacles(title: string, other: Excess | null): Obstacle[] {
     const excess = this.#excess ?? other;
-    if (excess === null) return this.#blockage(title);
-    const { limit, pending } = excess;
-    const what = `${counted(pending, 'message')} without an acknowledgement`;
-    const text = `${title} delivered ${what}, with a max_ack_pending of ${grouped(limit)}`;
-    const amount = pending - limit;
-    return [{ symptom: 'exceeded', amount, parts: ['max_ack_pending'], isFinal: true, text }];
-  }
-
-  #blockage(title: string): Obstacle[] {
-    if (!this.#isBlocked) return [];
-    const text = `for ${duration(FOR_A_REDELIVERY.withinMs)} at its max_ack_pending ${title} delivered nothing again`;
     return [
-      {
-        symptom: 'undelivered',
-        amount: THOUSANDTHS,
-        parts: ['max_ack_pending'],
-        isFinal: true,
-        text,
-      },
+      ...(excess ? [exceeded(title, excess)] : []),
+      ...(this.#isBlocked ? [blocked(title)] : []),
     ];
   }
+}
+
+function exceeded(title: string, { limit, pending }: Excess): Obstacle {
+  const what = `${counted(pending, 'message')} without an acknowledgement`;
+  const text = `${title} delivered ${what}, with a max_ack_pending of ${grouped(limit)}`;
+  return { ...OF_THE_LIMIT, symptom: 'exceeded', amount: pending - limit, text };
+}
+
+function blocked(title: string): Obstacle {
+  const text = `for ${duration(FOR_A_REDELIVERY.withinMs)} at its max_ack_pending ${title} delivered nothing again`;
+  return { ...OF_THE_LIMIT, symptom: 'undelivered', amount: THOUSANDTHS, text };
 }

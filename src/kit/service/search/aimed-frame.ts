@@ -14,8 +14,8 @@ export class AimedFrame {
   readonly #isByMessageOnly: boolean;
   readonly #names: readonly string[];
   readonly #nth: number;
-  /** Of the frames so far, and of those with the point's name. */
   #count = 0;
+  /** How many frames with the point's name have yet to come, with its own. */
   #left: number;
   #hasGuessed = false;
 
