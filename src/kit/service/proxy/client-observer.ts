@@ -77,8 +77,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #received = new Map<string, OwnStep>();
   /** By subscription and reply subject. A client may use one for all its requests. */
   readonly #requestCounts = new Map<string, number>();
-  /** The deliveries that remove a key, by their reply subject. */
-  readonly #removals = new Map<string, Pick<Step, 'removesKey'>>();
+  /** Of the deliveries, by their reply subject. */
+  readonly #contents = new Map<string, Pick<Step, 'removesKey' | 'fingerprint'>>();
   #process: ClientProcess;
   #refusal: Refusal = { fits: () => false, untilMs: 0 };
   #refused = 0;
@@ -409,12 +409,14 @@ export class ClientObserver implements ConnectionObserver {
     if (message.headers['nats-msg-size'] === undefined) record.add(message, 'stream');
     setBounded(this.#consumers, `${stream}.${consumer}`, true);
     const own = record.consumer(consumer);
-    const removal = removalIn(frame.headers);
-    if (removal.removesKey !== undefined) setBounded(this.#removals, frame.reply!, removal);
+    const content = {
+      ...removalIn(frame.headers),
+      fingerprint: fingerprintOf(`${frame.subject} `, frame.payload),
+    };
+    setBounded(this.#contents, frame.reply!, content);
     const step = {
       ...stepOf('delivery', frame.subject, delivery),
-      ...removal,
-      fingerprint: fingerprintOf(`${frame.subject} `, frame.payload),
+      ...content,
       ...(delivery.attempt > 1 && own.hastened.has(seq) && { isEarly: true }),
     };
     // The end of a process may be known before that of its connection.
@@ -438,7 +440,7 @@ export class ClientObserver implements ConnectionObserver {
     const subject = this.#traffic.deliveredSubjects.get(frame.subject) ?? frame.subject;
     if (this.#service !== null) this.#traffic.answeredStreams.add(stream);
     const withEarlier = kind === 'ack' && record.config['ack_policy'] === 'all';
-    const step = { ...stepOf(kind, subject, delivery), ...this.#removals.get(frame.subject) };
+    const step = { ...stepOf(kind, subject, delivery), ...this.#contents.get(frame.subject) };
     const passes = this.finish(step, connection, withEarlier);
     if (passes) record.addAck(seq, kind, kind === 'nak' ? parseNakDelayMs(frame.payload) : 0);
     else record.addLostAck(seq);

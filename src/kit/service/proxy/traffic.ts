@@ -47,7 +47,7 @@ export interface Step {
   readonly consumer?: string;
   readonly seq?: number;
   readonly attempt?: number;
-  /** Of a delivery: the same for those with its subject and body. */
+  /** Of a delivery and its answer: the same for those with its subject and body. */
   readonly fingerprint?: string;
   /** Of a request: a digest of its headers, which may be all that tells it from another. */
   readonly headersDigest?: string;

@@ -2,6 +2,7 @@
  * Finds the frame of a point by its message. Handlers can end in another order in each
  * trial, and then the count alone leads to the frame of another one.
  */
+import { groupBy } from '../../../base/collections.js';
 import type { Step } from '../proxy/traffic.js';
 import { deliveryName } from './paths.js';
 
@@ -13,6 +14,7 @@ export class AimedFrame {
   wasMissed = false;
   readonly #isByMessageOnly: boolean;
   readonly #names: readonly string[];
+  readonly #byContent: ReadonlyMap<string | null, readonly Step[]>;
   readonly #nth: number;
   #count = 0;
   /** How many frames with the point's name have yet to come, with its own. */
@@ -23,13 +25,14 @@ export class AimedFrame {
   constructor(known: readonly Step[], nth: number, aim: Aim) {
     this.#isByMessageOnly = aim === 'message';
     this.#names = aim === 'count' ? [] : known.map(deliveryName);
+    this.#byContent = groupBy(known, contentOf);
     this.#nth = nth;
     this.#left = this.#names.slice(0, nth).filter((name) => name === this.#names[nth - 1]).length;
   }
 
   /** Takes each counted step in turn, also after the fault. Whether it can be the point's. */
   is(step: Step): boolean {
-    const name = deliveryName(step);
+    const name = this.#nameOf(step);
     const place = this.#names.indexOf(name) + 1;
     // One that has come early must not push the point to an earlier message.
     if (place <= this.#nth) this.#count++;
@@ -42,4 +45,16 @@ export class AimedFrame {
     this.wasMissed ||= isOwn && this.#hasGuessed;
     return isOwn;
   }
+
+  /** Its name in the trial without a fault. A message has another sequence if its publishers have raced. */
+  #nameOf(step: Step): string {
+    const [name, content] = [deliveryName(step), contentOf(step)];
+    const equals = content === null ? [] : (this.#byContent.get(content) ?? []).map(deliveryName);
+    return equals.includes(name) ? name : (equals[0] ?? name);
+  }
+}
+
+/** Null: it is not about a delivery. */
+function contentOf({ fingerprint, attempt = 1 }: Step): string | null {
+  return fingerprint === undefined ? null : `${fingerprint} ${attempt}`;
 }

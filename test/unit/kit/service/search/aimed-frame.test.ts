@@ -28,6 +28,20 @@ it.each<[string, string, Aim, number, boolean]>([
   expect(aimAt(known, seen, 3, aim)).toEqual([at, missed]);
 });
 
+it.each([
+  ['1a 2b 3c', '1c 2a 3b', 1],
+  ['1a 2b 3c', '3a 1b 2c', 3],
+  ['1a 2a 3a', '3a 1a 2a', 1],
+  ['1a 2b 3c', '2x 3y 1z', 2],
+  ['1a 2a 3c', '1c 2a 3a', 1],
+])('the third of the sequences and bodies %s, if they come as %s', (known, seen, at) => {
+  const deliveriesOf = (text: string): Step[] =>
+    text.split(' ').map(([label, fingerprint]) => ({ label, fingerprint }) as Step);
+  const frame = new AimedFrame(deliveriesOf(known), 3, 'either');
+  const hits = deliveriesOf(seen).flatMap((step, place) => (frame.is(step) ? place + 1 : []));
+  expect(hits).toEqual([at]);
+});
+
 it('the points meet each frame, if one that is known moves among new ones', () => {
   const prng = createPrng(1);
   for (let round = 0; round < 200; round++) {
