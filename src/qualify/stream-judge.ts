@@ -239,6 +239,7 @@ export class StreamJudge {
 
   async #wake(inTurn: LimitFunction): Promise<void> {
     pushAll(this.#obstacles, await this.#recovery.wake(this.#soundConsumers, inTurn));
+    if (this.stream.consumers.some(({ wasLate }) => wasLate)) this.stream.untested.push(CALM_WORK);
   }
 
   /** Those that have passed a reading, so that no other work wakes them. */

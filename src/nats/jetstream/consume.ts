@@ -40,6 +40,8 @@ export interface Pulled {
   readonly config: Json;
   /** How long the next pull waits. No other is sent meanwhile. */
   readonly nextMs?: () => number;
+  /** Called with each request of flow control, but not with the heartbeats that repeat one. */
+  readonly onFlowControl?: () => void;
 }
 
 /**
@@ -49,7 +51,7 @@ export interface Pulled {
  */
 export async function consumeUntil(
   { connection, prefix }: JetStreamAdmin,
-  { stream, config, nextMs = () => PULL_MS }: Pulled,
+  { stream, config, nextMs = () => PULL_MS, onFlowControl }: Pulled,
   onDelivery: (delivery: Delivery | null) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -66,6 +68,7 @@ export async function consumeUntil(
       if (fields.read(Buffer.from(reply)) !== null) {
         if (!headers?.code) return onDelivery(null);
         answerStatus(connection, message);
+        if (reply !== '') onFlowControl?.();
         return onEach?.(true);
       }
       const ack = (): Promise<boolean> =>

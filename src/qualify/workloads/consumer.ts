@@ -14,7 +14,7 @@ import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { hasSources, isQueue, limitOf, originsOf } from '../config.js';
+import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
 import { mayHaveOverflowed } from '../reach.js';
@@ -30,12 +30,13 @@ import {
 import { drawConsumerChanges } from './consumer-changes.js';
 import { ConsumerReplicas, stateOf } from './consumer-replicas.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
+import { FlowControl } from './flow-control.js';
 import { LongPull, type Probe } from './long-pull.js';
 import { skippedMarkers } from './marker-skips.js';
 import { OpenMessages } from './open-messages.js';
 import { Passes } from './passes.js';
 import { PendingLimit, type Excess } from './pending-limit.js';
-import { FOR_THE_DELIVERY, probesOf, subjectsFor, type Probing } from './probes.js';
+import { FILLED_MAX, FOR_THE_DELIVERY, probesOf, subjectsFor, type Probing } from './probes.js';
 import { RedeliveryLimits, type Cause } from './redelivery-limits.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
@@ -99,10 +100,13 @@ export class TestedConsumer implements Client, Changeable {
   readonly #pendingLimit = new PendingLimit();
   readonly #openMessages: OpenMessages;
   readonly #ackPauses = new AckPauses();
+  readonly #flowControl = new FlowControl();
   /** By reading: the result of `newestMsOf`. */
   readonly #newestMs = new Map<Seen['held'], number>();
   /** Null: it has no worker, or takes no such pull. */
   #longPull: LongPull | null = null;
+  /** What the latest probes of that pull have covered. */
+  #probed: 'nothing' | 'new messages' | 'open messages' = 'nothing';
   /** Since when it has reported no work although it owes a message; null: it does not. */
   #idleSinceMs: number | null = null;
 
@@ -135,13 +139,29 @@ export class TestedConsumer implements Client, Changeable {
 
   get untested(): string[] {
     const isPendingSet = this.#pendingLimitAfter({}) < Infinity;
+    const hasWaited = this.#probed !== 'nothing';
+    const wasFilled = this.#probed === 'open messages' && this.#highestPendingLimit <= FILLED_MAX;
+    const { isStruck } = this.#context.disturbances;
     return [
-      this.#longPull?.hasSkipped === true &&
+      (!hasWaited || this.#longPull!.hasSkipped) &&
         `${this.#isPush ? SINGLE_PUSHES : WAITING_PULL}${this.name}`,
+      this.#probed === 'new messages' && `${CONSUMER_KEY}redeliveries to an idle worker`,
+      this.sent['flow_control'] === true &&
+        !this.#flowControl.wasTested(isStruck) &&
+        `${CONSUMER_KEY}flow_control`,
       this.#redeliveryLimits.doubtsNaks && `${CONSUMER_KEY}naks`,
       this.#limitsDeliveries && !this.#redeliveryLimits.isReached && `${CONSUMER_KEY}max_deliver`,
       isPendingSet && !this.#pendingLimit.isReached && `${CONSUMER_KEY}max_ack_pending`,
+      hasWaited &&
+        this.#pendingLimit.isReached &&
+        !wasFilled &&
+        `${CONSUMER_KEY}max_ack_pending with an idle worker`,
     ].filter((topic) => topic !== false);
+  }
+
+  /** Whether a delivery to its waiting worker took long, and still came. */
+  get wasLate(): boolean {
+    return this.#longPull?.wasLate === true;
   }
 
   get #isPush(): boolean {
@@ -223,7 +243,12 @@ export class TestedConsumer implements Client, Changeable {
   async serve(admin: JetStreamAdmin, signal: AbortSignal): Promise<void> {
     const longPull = new LongPull();
     if (LongPull.fits(this.answer)) this.#longPull = longPull;
-    const consumer = { stream: this.#context.stream, config: this.answer, nextMs: longPull.nextMs };
+    const consumer = {
+      stream: this.#context.stream,
+      config: this.answer,
+      nextMs: longPull.nextMs,
+      onFlowControl: () => this.#flowControl.note(Date.now()),
+    };
     const pauses = {
       limit: this.#pendingLimitAfter({}),
       waitMs: this.#shortestWaitNs / 1e6,
@@ -241,7 +266,10 @@ export class TestedConsumer implements Client, Changeable {
     // A redelivery would wake it, too.
     const due = this.#dueMistakes.splice(0);
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
-    const missed = await this.#longPull.firstMissed(this.#probes(probing), signal);
+    const leavesOpen = this.#mustRedeliver;
+    const probes = this.#probes(probing, leavesOpen);
+    const missed = await this.#longPull.firstMissed(probes, signal);
+    if (probes.length > 0) this.#probed = leavesOpen ? 'open messages' : 'new messages';
     this.#dueMistakes = due;
     if (missed === null) return null;
     const text = `${this.#title} ${this.#isPush ? 'pushes' : 'gives a waiting pull'} no ${missed.what}`;
@@ -338,7 +366,14 @@ export class TestedConsumer implements Client, Changeable {
     return minOf(waits.map((ns) => numberOf(ns)));
   }
 
-  #probes(probing: Probing): Probe[] {
+  /** Whether a new message that its worker leaves open has to come again, while no workload runs. */
+  get #mustRedeliver(): boolean {
+    const hasSpare =
+      limitOf(this.sent, 'max_deliver') > 1 && this.#shortestWaitNs >= STEADY_WAIT_NS;
+    return !this.#context.mayHaveReachedLimits() && (!this.#limitsDeliveries || hasSpare);
+  }
+
+  #probes(probing: Probing, leavesOpen: boolean): Probe[] {
     const mistakeNext = (cause: Cause): (() => boolean) => {
       const all = this.redeliveries[cause];
       const { length: from } = all;
@@ -349,23 +384,18 @@ export class TestedConsumer implements Client, Changeable {
         return since.some(({ seq, hasFailed }) => !hasFailed && seq === owed?.seq);
       };
     };
-    // No workload runs meanwhile.
-    const mayNotReturn =
-      this.#context.mayHaveReachedLimits() ||
-      isQueue(this.#context.configs()[0]!) ||
-      this.#limitsDeliveries;
     const isMirror = originsOf(this.#context.configs()[0]!).length > 0;
     return probesOf(this.#context, probing, {
       isCopied: isMirror ? (seq) => this.#isHeld(seq) : undefined,
       selects: (message) => this.selects(message),
       hasGot: (message) => this.#deliveries.deliveredMs(message) > 0,
-      leavesOpen: mayNotReturn
-        ? null
-        : {
+      leavesOpen: leavesOpen
+        ? {
             mistakeNext,
             limit: this.#highestPendingLimit,
             fill: (limit, publish) => this.#pendingLimit.fill(limit, publish),
-          },
+          }
+        : null,
     });
   }
 

@@ -31,8 +31,10 @@ export interface Probe {
 }
 
 export class LongPull {
-  /** Whether a probe has had no pull that lasted, or no message, or has waited long and is no proven miss. */
+  /** Whether a probe has had no pull that lasted, or no message. */
   hasSkipped = false;
+  /** Whether one has waited long, and is no proven miss. */
+  wasLate = false;
   #isWanted = false;
   /** The long pull that waits; null: none. */
   #open: { readonly sinceMs: number } | null = null;
@@ -82,7 +84,7 @@ export class LongPull {
     const isOpen = this.#open === pull;
     if (!isOpen && waitedMs >= OVERDUE_MS) return false;
     // A delivery that came late may have waited for a timer of the server, or only for a busy machine.
-    this.hasSkipped ||= waitedMs >= (isOpen ? OVERDUE_MS : SUSPECT_MS);
+    this.wasLate ||= waitedMs >= (isOpen ? OVERDUE_MS : SUSPECT_MS);
     return (isOpen && hasCome()) || null;
   }
 }

@@ -11,7 +11,7 @@ import type { Context } from './workload.js';
 
 const SUBJECTS_MAX = 4;
 /** A higher `max_ack_pending` is not filled, because that could fill the pull too. */
-const FILLED_MAX = 100;
+export const FILLED_MAX = 100;
 const HEADERS = { 'Lockstep-Probe': '1' };
 const OLD_PULL_MS = 4_000;
 const FOR_THE_COPY = { withinMs: 3_000, everyMs: 20 };

@@ -103,6 +103,63 @@ onServers('consumers of a scenario', () => {
     expect(reasons.join()).toContain(text);
   });
 
+  it('a waiting pull without redeliveries is found in queues and with max_deliver', async () => {
+    const { take } = TestedConsumer.prototype;
+    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      if (delivery!.attempt === 1 || !cameLate(delivery!, 1_500)) take.call(this, delivery);
+      else void delivery!.ack();
+    });
+    const streams = [
+      { config: { name: 'WORK', retention: 'workqueue' } },
+      { config: { name: 'INTEREST', retention: 'interest' } },
+      { config: { name: 'S' }, consumers: [{ config: { durable_name: 'c', max_deliver: 5 } }] },
+    ];
+    const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '5s' } });
+    expect(summary.streams.map(({ reasons }) => reasons.join())).toEqual(
+      streams.map(() => expect.stringContaining('gives a waiting pull no redelivery')),
+    );
+  });
+
+  it('a pass names the probes that a consumer did not get', async () => {
+    const streamWith = (name: string, config: Json, own: Json = {}, publish: Json = {}): Json => ({
+      config: { name, ...config },
+      publish,
+      consumers: [{ config: { durable_name: 'c', ...own } }],
+    });
+    const push = { deliver_subject: 'x', flow_control: true, idle_heartbeat: 1e9 };
+    const streams = [
+      streamWith('QUEUE', { retention: 'workqueue' }, { max_ack_pending: 20 }),
+      streamWith('FULL', { max_msgs: 30 }, { max_ack_pending: 20 }),
+      streamWith('ONCE', {}, { max_deliver: 1 }),
+      streamWith('BATCH', {}, { max_batch: 10 }),
+      streamWith('SMALL', {}, push),
+      streamWith('LARGE', {}, push, { size: '64KiB' }),
+      { config: { name: 'COPY', sources: [{ name: 'ONCE' }] }, consumers: ['c'] },
+    ];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    const named = Object.entries(summary.notTestedByStream).map(([name, topics]) => [
+      name,
+      topics.filter((topic) => /the consumer/.test(topic)),
+    ]);
+    const [redeliveries, pull] = [
+      `${CONSUMER_KEY}redeliveries to an idle worker`,
+      'a waiting pull of the consumer c',
+    ];
+    expect(summary.verdict).toBe('held');
+    expect(Object.fromEntries(named)).toEqual({
+      QUEUE: [],
+      FULL: [redeliveries, `${CONSUMER_KEY}max_ack_pending with an idle worker`],
+      ONCE: [redeliveries],
+      BATCH: [pull],
+      SMALL: [`${CONSUMER_KEY}flow_control`],
+      LARGE: [],
+      COPY: [pull],
+    });
+  });
+
   it.each(['redelivery after a nak', 'message after an acknowledgement'])(
     'a consumer that pushes no %s is found',
     async (text) => {
@@ -204,7 +261,10 @@ onServers('consumers of a scenario', () => {
         both.map(({ notTestedByStream }) =>
           notTestedByStream['S']!.filter((topic) => topic.startsWith(CONSUMER_KEY)),
         ),
-      ).toEqual([[], [`${CONSUMER_KEY}max_ack_pending`]]);
+      ).toEqual([
+        [],
+        [`${CONSUMER_KEY}redeliveries to an idle worker`, `${CONSUMER_KEY}max_ack_pending`],
+      ]);
     });
 
     it('a full consumer that delivers nothing again is found', async () => {

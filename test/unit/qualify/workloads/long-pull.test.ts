@@ -5,7 +5,7 @@ it.each([
   [0, false, false],
   [2_000, false, true],
   [3_000, true, false],
-])('a pull ends %i ms after a probe that it has missed', async (waitedMs, isMissed, hasSkipped) => {
+])('a pull ends %i ms after a probe that it has missed', async (waitedMs, isMissed, wasLate) => {
   vi.useFakeTimers({ toFake: ['Date'] });
   onTestFinished(() => void vi.useRealTimers());
   const pull = new LongPull();
@@ -23,7 +23,8 @@ it.each([
   };
   const missed = pull.firstMissed([probe], new AbortController().signal);
   pull.nextMs();
-  expect([(await missed) === probe, pull.hasSkipped]).toEqual([isMissed, hasSkipped]);
+  expect([(await missed) === probe, pull.wasLate]).toEqual([isMissed, wasLate]);
+  expect(pull.hasSkipped).toBe(false);
 });
 
 it.each([
@@ -38,5 +39,5 @@ it.each([
   const probe: Probe = { what: 'new message', ageMs: 0, send: () => Promise.resolve(comeLate) };
   const missed = pull.firstMissed([probe], new AbortController().signal);
   pull.nextMs();
-  expect([await missed, pull.hasSkipped]).toEqual([null, isNamed]);
+  expect([await missed, pull.wasLate]).toEqual([null, isNamed]);
 });
