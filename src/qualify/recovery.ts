@@ -80,6 +80,12 @@ export class Recovery {
     return (await Promise.all(obstacles)).filter((each) => each !== null);
   }
 
+  /** Waits until each of these consumers has repeated the message that was open at its update. */
+  async redeliveries(consumers: readonly TestedConsumer[]): Promise<Obstacle[]> {
+    const obstacles = consumers.map((consumer) => this.#watch.until(() => consumer.stillOpen()));
+    return (await Promise.all(obstacles)).filter((each) => each !== null);
+  }
+
   /** Waits until each of these consumers has served a pull that waits. */
   async wake(consumers: readonly TestedConsumer[], inTurn: LimitFunction): Promise<Obstacle[]> {
     const obstacles = consumers.map((consumer) => {

@@ -222,7 +222,10 @@ export class StreamJudge {
     const leftOut = this.#stalls.flatMap(({ parts = [] }) => parts);
     const writers = [...this.stream.workloads.keys()].filter((name) => name !== 'lifecycle');
     pushAll(this.#obstacles, await this.#recovery.stepSeries([...leftOut, ...writers]));
-    if (this.stream.workloads.has('lifecycle')) await this.#probeConsumers();
+    if (this.stream.workloads.has('lifecycle')) {
+      pushAll(this.#obstacles, await this.#recovery.redeliveries(this.#soundConsumers));
+      await this.#probeConsumers();
+    }
     pushAll(this.#obstacles, await this.#recovery.stepSeries([...leftOut, 'lifecycle']));
   }
 

@@ -48,6 +48,8 @@ const CARELESS_ONE_IN = { first: 20, again: 4 };
 const LAPSES_MAX = 10;
 /** It also loses deliveries in a row, and may outlast the faults. */
 const DROPPED_MIN = { gaps: 4, deliveries: 10 };
+/** A longer wait is an incident. */
+const FOR_A_REDELIVERY = { withinMs: 3_000 + WAIT_NS_MAX / 1e6, everyMs: 20 };
 export const WAITING_PULL = 'a waiting pull of the consumer ';
 export const SINGLE_PUSHES = 'single pushes of the consumer ';
 export const CONSUMER_KEY = "the consumers' ";
@@ -88,6 +90,8 @@ export class TestedConsumer implements Client, Changeable {
   #changes: readonly Json[] = [{}];
   /** An update without an answer may still happen, so only the same one follows it. */
   #repeated: Json | null = null;
+  /** The message that its worker has ignored last. */
+  #leftOpen: Published | null = null;
   /** When the latest update was confirmed. */
   #changedMs = 0;
   readonly #plan: ConsumerPlan;
@@ -140,12 +144,14 @@ export class TestedConsumer implements Client, Changeable {
   get untested(): string[] {
     const isPendingSet = this.#pendingLimitAfter({}) < Infinity;
     const hasWaited = this.#probed !== 'nothing';
-    const wasFilled = this.#probed === 'open messages' && this.#highestPendingLimit <= FILLED_MAX;
+    const wasFilled = this.#probed === 'open messages' && maxOf(this.#pendingLimits) <= FILLED_MAX;
     const { isStruck } = this.#context.disturbances;
     return [
       (!hasWaited || this.#longPull!.hasSkipped) &&
         `${this.#isPush ? SINGLE_PUSHES : WAITING_PULL}${this.name}`,
-      this.#probed === 'new messages' && `${CONSUMER_KEY}redeliveries to an idle worker`,
+      hasWaited &&
+        (this.#probed === 'new messages' || !this.#pendingLimit.hasReturned) &&
+        `${CONSUMER_KEY}redeliveries to an idle worker`,
       this.sent['flow_control'] === true &&
         !this.#flowControl.wasTested(isStruck) &&
         `${CONSUMER_KEY}flow_control`,
@@ -223,6 +229,23 @@ export class TestedConsumer implements Client, Changeable {
     await poll(FOR_THE_DELIVERY, () => sent.seq === null || this.#deliveries.deliveredMs(sent) > 0);
   }
 
+  /** The message that was open at an update has to come again, without the help of a new one. */
+  async stillOpen(): Promise<Obstacle | null> {
+    const message = this.#leftOpen;
+    if (message === null || !this.#hasSpareDelivery) return null;
+    const seq = this.deliveredSeqs.get(message)!;
+    const hasReturned = await poll(FOR_A_REDELIVERY, () => !this.#isOwed(message));
+    if (hasReturned || !(await this.#isHeld(seq))) return null;
+    const text = `${this.#title} has not delivered ${grouped(seq)} again, which was open at its update`;
+    return {
+      symptom: 'undelivered',
+      amount: 1,
+      parts: ['redeliveries'],
+      consumer: this.name,
+      text,
+    };
+  }
+
   async change(): Promise<void> {
     const { admin, stream, prng } = this.#context;
     const [confirmed = {}] = this.#changes;
@@ -266,7 +289,8 @@ export class TestedConsumer implements Client, Changeable {
     // A redelivery would wake it, too.
     const due = this.#dueMistakes.splice(0);
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
-    const leavesOpen = this.#mustRedeliver;
+    // No workload runs meanwhile.
+    const leavesOpen = this.#hasSpareDelivery && !this.#context.mayHaveReachedLimits();
     const probes = this.#probes(probing, leavesOpen);
     const missed = await this.#longPull.firstMissed(probes, signal);
     if (probes.length > 0) this.#probed = leavesOpen ? 'open messages' : 'new messages';
@@ -282,12 +306,11 @@ export class TestedConsumer implements Client, Changeable {
     };
   }
 
-  /** Brings it to the limits that the scenario or an update has set. The next audit reports an excess. */
+  /** Brings it to its limits, and leaves many messages open. The next audit reports the result. */
   async reachLimits(signal: AbortSignal): Promise<void> {
     const { publisher, mayLackMessages } = this.#context;
     const subjects = subjectsFor(this.#context, (message) => this.selects(message));
-    const limit = this.#highestPendingLimit;
-    if (subjects.length === 0 || (limit === Infinity && !this.#limitsDeliveries)) return;
+    if (subjects.length === 0) return;
     const publish = (nth = 0): Promise<Published> =>
       publisher.publish(subjects[nth % subjects.length]!, SIZE_MIN);
     const isStored = async ({ seq }: Published): Promise<boolean> =>
@@ -296,8 +319,12 @@ export class TestedConsumer implements Client, Changeable {
     await passes(Math.max(0, this.#ignoredUntilMs - Date.now()), signal);
     const waitMs = this.#shortestWaitNs / 1e6;
     const pendingMs = Math.min(this.#limitsDeliveries ? waitMs : Infinity, this.#lifeMs);
-    await this.#pendingLimit.reach({ limit, waitMs, pendingMs, publish, isStored }, signal);
+    const limits = this.#pendingLimits;
+    const maxDeliver = limitOf(this.sent, 'max_deliver');
+    const rules = { limit: maxOf(limits), room: minOf(limits), maxDeliver, waitMs, pendingMs };
+    // A message that is used up has to give up its room.
     await this.#redeliveryLimits.reach(publish, isStored);
+    await this.#pendingLimit.reach({ ...rules, publish, isStored }, signal);
     this.#dueMistakes = due;
   }
 
@@ -313,8 +340,9 @@ export class TestedConsumer implements Client, Changeable {
     this.#dueMistakes = due;
   }
 
-  get #highestPendingLimit(): number {
-    return maxOf(this.#changes.map((each) => this.#pendingLimitAfter(each)));
+  /** Those that it may have now. */
+  get #pendingLimits(): number[] {
+    return this.#changes.map((each) => this.#pendingLimitAfter(each));
   }
 
   /** Its own `max_ack_pending` with these changes, or else that of its stream's `consumer_limits`. */
@@ -366,11 +394,10 @@ export class TestedConsumer implements Client, Changeable {
     return minOf(waits.map((ns) => numberOf(ns)));
   }
 
-  /** Whether a new message that its worker leaves open has to come again, while no workload runs. */
-  get #mustRedeliver(): boolean {
-    const hasSpare =
-      limitOf(this.sent, 'max_deliver') > 1 && this.#shortestWaitNs >= STEADY_WAIT_NS;
-    return !this.#context.mayHaveReachedLimits() && (!this.#limitsDeliveries || hasSpare);
+  /** Whether `max_deliver` is sure to leave a redelivery to a message that its worker has got once. */
+  get #hasSpareDelivery(): boolean {
+    const isSteady = this.#shortestWaitNs >= STEADY_WAIT_NS;
+    return !this.#limitsDeliveries || (isSteady && limitOf(this.sent, 'max_deliver') > 1);
   }
 
   #probes(probing: Probing, leavesOpen: boolean): Probe[] {
@@ -392,7 +419,7 @@ export class TestedConsumer implements Client, Changeable {
       leavesOpen: leavesOpen
         ? {
             mistakeNext,
-            limit: this.#highestPendingLimit,
+            limit: maxOf(this.#pendingLimits),
             fill: (limit, publish) => this.#pendingLimit.fill(limit, publish),
           }
         : null,
@@ -426,7 +453,12 @@ export class TestedConsumer implements Client, Changeable {
       const confirm = this.#deliveries.ack(message, Date.now());
       void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
     };
-    if (this.#pendingLimit.delays(message, isFirst, ack)) return;
+    const nak = (): void => {
+      this.#redeliveryLimits.noteRefused(message, waitMs, isFirst && isCalm);
+      delivery.nak();
+    };
+    const { attempt = 1 } = delivery;
+    if (this.#pendingLimit.delays(message, isFirst, { attempt, ack, nak })) return;
     if (this.#ackPauses.has(message)) return this.#ackPauses.send(message, ack);
     const mistake = ofLimit ?? this.#mistakeWith(message, isFirst);
     const note = (cause: Cause, hasFailed: boolean): void => {
@@ -439,9 +471,9 @@ export class TestedConsumer implements Client, Changeable {
     if (mistake === undefined) return this.#ackPauses.send(message, ack);
     if (mistake === 'a nak') {
       this.#refused.add(message);
-      this.#redeliveryLimits.noteRefused(message, waitMs, isCalm);
-      return delivery.nak();
+      return nak();
     }
+    this.#leftOpen = message;
     this.#ignoredUntilMs = Date.now() + WAIT_NS_MAX / 1e6;
     this.#redeliveryLimits.noteIgnored(message, delivery, waitMs);
   }

@@ -158,10 +158,9 @@ class Lifecycle implements Client {
   async #changeEach(): Promise<void> {
     // An update could repair a consumer, so its check has to come first.
     if (this.#sound !== null) {
-      for (const consumer of this.#context.consumers()) {
-        await consumer.leaveOneOpen();
-        await consumer.change();
-      }
+      // A new message would set a timer again that an update has lost.
+      for (const consumer of this.#context.consumers()) await consumer.leaveOneOpen();
+      for (const consumer of this.#context.consumers()) await consumer.change();
       await this.#changeOldest(this.#sound);
     }
     for (const kind of this.#kinds) {

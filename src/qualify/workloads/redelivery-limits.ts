@@ -31,10 +31,7 @@ const IDLE_NAKS_MAX = 5;
 const TWO_WAITS_MIN = 1.25;
 const UNTIL_USED_UP = { withinMs: 5_000 + WAIT_NS_MAX / 1e6, everyMs: 5 };
 /** A further delivery would have come by then. */
-const WATCHED_MS: Readonly<Record<Cause, number>> = {
-  'a nak': 2 * PULL_MS,
-  'the ack wait': 2 * PULL_MS + WAIT_NS_MAX / 1e6,
-};
+const WATCHED = { withinMs: 2 * PULL_MS + WAIT_NS_MAX / 1e6, everyMs: 5 };
 
 interface GivenUp {
   /** What the first and the last delivery get. */
@@ -43,6 +40,13 @@ interface GivenUp {
   seq?: number;
   deliveries: number;
   isUsedUp: boolean;
+}
+
+interface Refusal {
+  readonly atMs: number;
+  /** A redelivery that takes this long may be that of the ack wait. */
+  readonly idleMs: number;
+  readonly isCalm: boolean;
 }
 
 type Numbers = Pick<Delivery, 'seq' | 'attempt'> & Partial<Pick<Delivery, 'deliverySeq'>>;
@@ -57,8 +61,8 @@ export class RedeliveryLimits {
   /** Those that came again too soon under a later number, and with the same count. A new leader can do that to a few. */
   readonly #doubled: number[] = [];
   /** Those whose latest delivery got a nak. */
-  readonly #refused = new Map<Published, { readonly untilMs: number; readonly isCalm: boolean }>();
-  /** The redeliveries after a nak. */
+  readonly #refused = new Map<Published, Refusal>();
+  /** The redeliveries after a nak. Only the calm ones decide; the others can raise a doubt. */
   #naks: { readonly isLate: boolean; readonly isCalm: boolean }[] = [];
   /** The messages of which the worker has ignored each delivery, while those are one or two. */
   readonly #neglected = new Map<Published, { readonly attempt: number; readonly waitMs: number }>();
@@ -92,7 +96,7 @@ export class RedeliveryLimits {
       if (attempt > fresh.attempt) this.#tooSoon.add(seq);
       else if (deliverySeq > fresh.deliverySeq) this.#doubled.push(seq);
     }
-    if (refused) this.#naks.push({ isLate: Date.now() >= refused.untilMs, isCalm: refused.isCalm });
+    if (refused) this.#noteNak(message, refused);
     const neglected = this.#neglected.get(message);
     if (neglected?.attempt === 1 && attempt === 2) return;
     this.#neglected.delete(message);
@@ -102,6 +106,13 @@ export class RedeliveryLimits {
         seq,
         isEarly: Date.now() < message.sentMs + TWO_WAITS_MIN * neglected.waitMs,
       });
+  }
+
+  /** The worker may have got its delivery late, so only the time since the publish shows that a nak has worked. */
+  #noteNak({ sentMs }: Published, { atMs, idleMs, isCalm }: Refusal): void {
+    const isLate = Date.now() >= atMs + idleMs;
+    const isUnclear = isCalm && !isLate && Date.now() >= sentMs + idleMs;
+    this.#naks.push({ isLate: isLate || isUnclear, isCalm: isCalm && !isUnclear });
   }
 
   /** Call it after `note`, with the first delivery of a message from after the faults. */
@@ -114,10 +125,11 @@ export class RedeliveryLimits {
     this.#fresh.set(message, { seq, attempt, deliverySeq, untilMs });
   }
 
+  /** @param isCalm  it is the first delivery of a message from after the faults */
   noteRefused(message: Published, waitMs: number, isCalm: boolean): void {
     this.#fresh.delete(message);
     if (waitMs >= STEADY_WAIT_NS / 1e6)
-      this.#refused.set(message, { untilMs: Date.now() + IDLE_SHARE * waitMs, isCalm });
+      this.#refused.set(message, { atMs: Date.now(), idleMs: IDLE_SHARE * waitMs, isCalm });
   }
 
   noteIgnored(message: Published, { attempt = 1 }: Numbers, waitMs: number): void {
@@ -158,10 +170,11 @@ export class RedeliveryLimits {
 
   /** @param refuse  publishes a message that the worker refuses once */
   async tryNaks(refuse: () => Promise<unknown>): Promise<void> {
-    while (this.doubtsNaks && this.#calmNaks.length < IDLE_NAKS_MAX) {
-      const { length } = this.#calmNaks;
+    for (let left = 2 * IDLE_NAKS_MAX; left > 0; left--) {
+      if (!this.doubtsNaks || this.#calmNaks.length >= IDLE_NAKS_MAX) return;
+      const { length } = this.#naks;
       await refuse();
-      if (!(await poll(UNTIL_USED_UP, () => this.#calmNaks.length > length))) return;
+      if (!(await poll(UNTIL_USED_UP, () => this.#naks.length > length))) return;
     }
   }
 
@@ -176,7 +189,7 @@ export class RedeliveryLimits {
     const { seq } = await publish();
     await poll(UNTIL_USED_UP, () => seq === null || own.isUsedUp || isRefuted());
     if (own.message === undefined) this.#givenUp.pop();
-    else await poll({ ...UNTIL_USED_UP, withinMs: WATCHED_MS[end] }, isRefuted);
+    else await poll(WATCHED, isRefuted);
     return own;
   }
 

@@ -118,9 +118,8 @@ onServers('consumers of a scenario', () => {
       { config: { name: 'S' }, consumers: [{ config: { durable_name: 'c', max_deliver: 5 } }] },
     ];
     const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '5s' } });
-    expect(summary.streams.map(({ reasons }) => reasons.join())).toEqual(
-      streams.map(() => expect.stringContaining('gives a waiting pull no redelivery')),
-    );
+    const found: unknown = expect.stringContaining('gives a waiting pull no redelivery');
+    expect(summary.streams.map(({ reasons }) => reasons.join())).toEqual([found, found, found]);
   });
 
   it('a pass names the probes that a consumer did not get', async () => {
@@ -142,7 +141,7 @@ onServers('consumers of a scenario', () => {
     const { summary } = await runHarmed({ servers: 1, streams });
     const named = Object.entries(summary.notTestedByStream).map(([name, topics]) => [
       name,
-      topics.filter((topic) => /the consumer/.test(topic)),
+      topics.filter((topic) => topic.includes('the consumer')),
     ]);
     const [redeliveries, pull] = [
       `${CONSUMER_KEY}redeliveries to an idle worker`,
@@ -270,15 +269,19 @@ onServers('consumers of a scenario', () => {
     it('a full consumer that delivers nothing again is found', async () => {
       const { take } = TestedConsumer.prototype;
       using reach = vi.spyOn(PendingLimit.prototype, 'reach');
+      let alone: number | undefined;
       using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
         this: TestedConsumer,
         delivery,
       ) {
         const isFull = reach.mock.settledResults.at(-1)?.type === 'incomplete';
-        if (!isFull || delivery!.attempt === 1) take.call(this, delivery);
+        // The first one is alone.
+        if (isFull) alone ??= delivery!.seq;
+        if (!isFull || delivery!.attempt === 1 || delivery!.seq === alone)
+          take.call(this, delivery);
       });
       const { streams } = await runWith({ max_ack_pending: 20 });
-      expect(streams[0]!.reasons.join()).toContain('its consumer books delivered nothing again');
+      expect(streams[0]!.reasons.join()).toContain('books did not deliver 20 messages again');
     });
 
     it.each([
@@ -375,6 +378,23 @@ onServers('consumers of a scenario', () => {
     );
     expect(changed).toBeGreaterThan(left!);
     expect(woken).toBeGreaterThan(changed!);
+  });
+
+  it('an update that stops the redeliveries until the next message is found', async () => {
+    const { take } = TestedConsumer.prototype;
+    using leave = vi.spyOn(TestedConsumer.prototype, 'leaveOneOpen');
+    let isWoken = true;
+    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
+      this: TestedConsumer,
+      delivery,
+    ) {
+      if (delivery!.attempt === 1)
+        isWoken = leave.mock.settledResults.at(-1)?.type !== 'incomplete';
+      if (isWoken || delivery!.attempt === 1) take.call(this, delivery);
+    });
+    const streams = [{ config: { name: 'S' }, consumers: ['books'], workloads: ['lifecycle'] }];
+    const { summary } = await runHarmed({ servers: 1, streams, expect: { stallAtMost: '3s' } });
+    expect(summary.streams[0]!.reasons.join()).toContain('which was open at its update');
   });
 
   it('a consumer that stops in the series is found, although its messages expire', async () => {

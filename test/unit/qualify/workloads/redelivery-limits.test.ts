@@ -124,6 +124,15 @@ it.each<[afterMs: number, tries: number, parts: string[]]>([
   expect([ledger.messages.length - 1, partsOf(limits)]).toEqual([tries, parts]);
 });
 
+it('a nak proves nothing if the worker has got its message late', () => {
+  const [limits, message] = [new RedeliveryLimits(Infinity), new Ledger(0).add('a', 16, 0)];
+  const now = vi.spyOn(Date, 'now').mockReturnValue(1_000);
+  limits.noteRefused(message, 2_000, true);
+  now.mockReturnValue(2_000);
+  limits.note(message, { seq: 1, attempt: 2 }, false);
+  expect([limits.doubtsNaks, partsOf(limits)]).toEqual([true, []]);
+});
+
 it('a good nak does not excuse the idle ones after an update', () => {
   const [limits, ledger] = [new RedeliveryLimits(Infinity), new Ledger(0)];
   for (const afterMs of [5, ...Array<number>(5).fill(2_000)]) {

@@ -1,0 +1,79 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Ledger, type Published } from '../../../../src/qualify/ledger.js';
+import { Crowd, type Delayed } from '../../../../src/qualify/workloads/crowd.js';
+
+interface Model {
+  readonly size?: number;
+  readonly maxDeliver?: number;
+  /** How many it has open at most, before and after an ack. */
+  readonly fills?: readonly [number, number];
+  /** Whether the ack wait brings a message back, by its place and by what has brought it last time. */
+  readonly expires?: (place: number, last: string) => boolean;
+  readonly isStored?: boolean;
+  /** It is so busy with redeliveries that it never rests. */
+  readonly isBusy?: boolean;
+}
+
+const ROOM = 10;
+
+async function judge(model: Model): Promise<[lack: string, hasReturned: boolean]> {
+  const { size = 15, maxDeliver = Infinity, fills = [ROOM, ROOM], expires = () => true } = model;
+  const ledger = new Ledger(0);
+  const sent = Array.from({ length: size }, () => ledger.add('a', 16, 0));
+  const delayed = new Map<Published, Delayed>();
+  const open = new Map<Published, string>();
+  const fill = (most: number): void => {
+    for (const each of sent) if (open.size < most && !delayed.has(each)) deliver(each, 'new');
+  };
+  const deliver = (message: Published, cause: string): void => {
+    const attempt = (delayed.get(message)?.attempt ?? 0) + 1;
+    if (attempt > maxDeliver) return;
+    open.set(message, cause);
+    const ack = (): void => {
+      open.delete(message);
+      fill(fills[1]);
+    };
+    const atMs = model.isBusy === true ? Infinity : 0;
+    delayed.set(message, { attempt, atMs, firstMs: 0, ack, nak: () => deliver(message, 'nak') });
+  };
+  // Each look at the stream takes an ack wait, and a quarter of a stall.
+  const isStored = (): Promise<boolean> => {
+    vi.advanceTimersByTime(10_000);
+    for (const [message, last] of open)
+      if (expires(sent.indexOf(message), last)) deliver(message, 'wait');
+    return Promise.resolve(model.isStored ?? true);
+  };
+  fill(fills[0]);
+  const crowd = new Crowd(sent, delayed, { room: ROOM, maxDeliver, waitMs: 2_000, isStored });
+  const lack = await crowd.firstLack(new AbortController().signal);
+  return [lack === null ? 'none' : `${lack.what} ${lack.messages}`, crowd.hasReturned];
+}
+
+it.each<[string, Model, string, boolean]>([
+  ['is correct', {}, 'none', true],
+  ['has a single message', { size: 1 }, 'none', true],
+  ['has a low max_deliver', { maxDeliver: 2 }, 'none', true],
+  ['repeats only the oldest', { expires: (place) => place === 0 }, 'redeliveries 9', true],
+  ['repeats only once', { expires: (_, last) => last !== 'wait' }, 'redeliveries 10', false],
+  ['forgets after a nak', { expires: (_, last) => last !== 'nak' }, 'redeliveries 10', false],
+  [
+    'forgets a single one so',
+    { size: 1, expires: (_, last) => last !== 'nak' },
+    'redeliveries 1',
+    false,
+  ],
+  [
+    'repeats nothing under max_deliver',
+    { maxDeliver: 50, expires: () => false },
+    'redeliveries 10',
+    false,
+  ],
+  ['has lost some of its room', { fills: [8, 8] }, 'room 7', true],
+  ['gets no room from an ack out of turn', { fills: [ROOM, 0] }, 'room 5', true],
+  ['has lost its messages to a limit', { isStored: false, expires: () => false }, 'none', false],
+  ['never gets to new messages', { fills: [8, 8], isBusy: true }, 'none', true],
+])('a consumer that %s', async (_, model, lack, hasReturned) => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  expect(await judge(model)).toEqual([lack, hasReturned]);
+});
