@@ -178,9 +178,10 @@ export class Consumer {
   }
 
   #until<T>(what: string, options: Within, look: () => Promise<Look<T>>): Promise<T> {
-    return this.#parts.patience.until(`${this.#title} ${what}`, options, () =>
-      look().catch(seenInError),
-    );
+    const { patience, pausedMsOf } = this.#parts;
+    return patience.until(`${this.#title} ${what}`, options, () => look().catch(seenInError), {
+      pausedMs: pausedMsOf(options),
+    });
   }
 }
 

@@ -24,7 +24,7 @@ import { HealTimers, type Lasting } from './healings.js';
 import { nameOf } from './launch.js';
 import type { FrontDoor } from './outside/front-door.js';
 import { Outside, type DependencyOptions } from './outside/outside.js';
-import { Patience } from './patience.js';
+import { timeWhile, Patience } from './patience.js';
 import type { Command, ServiceFunction } from './program.js';
 import { ClientObserver } from './proxy/client-observer.js';
 import { ClientProxies, type ProxiedServers } from './proxy/client-proxies.js';
@@ -136,10 +136,15 @@ export class NatsFixture implements AsyncDisposable {
       },
       // With its defaults, the Java client needs up to 90 s to pull again.
       defaultWithin: () => (this.#armed?.isSlowToHeal === true ? '2m' : '60s'),
-      pausedMsOf:
-        ({ within }) =>
-        () =>
-          (within === undefined ? this.#armed?.lengthMs : this.#armed?.waitedMs) ?? 0,
+      pausedMsOf: ({ within }) => {
+        const lostMs = timeWhile(
+          () =>
+            this.#armed !== null &&
+            this.services.some(({ proxies }) => proxies.observer.process.awaitsLostFrame),
+        );
+        return () =>
+          lostMs() + ((within === undefined ? this.#armed?.lengthMs : this.#armed?.waitedMs) ?? 0);
+      },
       isUnderFault: () => this.#armed?.isReached === true,
     };
     this.parts.waits.tell();

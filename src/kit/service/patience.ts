@@ -55,6 +55,17 @@ export class Patience {
   }
 }
 
+/** Returns the total time so far in which a condition has held. Each call counts it since the one before. */
+export function timeWhile(holds: () => boolean): () => number {
+  let [totalMs, lastMs] = [0, performance.now()];
+  return () => {
+    const nowMs = performance.now();
+    if (holds()) totalMs += nowMs - lastMs;
+    lastMs = nowMs;
+    return totalMs;
+  };
+}
+
 /** A time limit that is not one of a wait. Under a debugger it is a day. */
 export function unlessDebugging(limit: string): string {
   return isDebugging() ? '24h' : limit;

@@ -177,13 +177,15 @@ export class Service implements AsyncDisposable {
     }
     const what = typeof text === 'string' ? `"${plain(text)}"` : String(text);
     const searches = new Map<number, () => boolean>();
-    const wait = this.#parts.patience.until(`${this.name} to log ${what}`, options, () => {
+    const look = (): Look<void> => {
       const from = this.#startOffset;
       if (getOrInsert(searches, from, () => this.output.search(text, from))()) return MET;
       this.#checkUp();
       return { seen: this.#tail };
-    });
-    return this.#parts.waits.add('logged', wait);
+    };
+    const { patience, pausedMsOf, waits } = this.#parts;
+    const pace = { pausedMs: pausedMsOf(options) };
+    return waits.add('logged', patience.until(`${this.name} to log ${what}`, options, look, pace));
   }
 
   /** Kills the service and all its processes with SIGKILL. Resolves when they have ended. */

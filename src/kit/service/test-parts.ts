@@ -38,7 +38,7 @@ export interface TestParts {
   readonly requestTimeout: () => string;
   /** The default time limit of a wait for the work of services. */
   readonly defaultWithin: () => string;
-  /** The time that this wait does not count: all of an armed fault, or with a limit of the test's own, its wait for an idle service. */
+  /** The time that this wait does not count: all of an armed fault, or with a limit of the test's own, its wait for an idle service. Nor does the wait for a lost response count. */
   readonly pausedMsOf: (options: Within) => () => number;
   /** Whether an armed fault has been injected. */
   readonly isUnderFault: () => boolean;

@@ -22,6 +22,14 @@ export interface EndedPull {
   readonly atMs: number;
 }
 
+/** A response or a confirmation for which a process may wait. */
+interface Awaited {
+  readonly label: string;
+  readonly untilMs: number;
+  /** A fault has lost it, and lockstep gives the process this time to notice. */
+  readonly isLost?: true;
+}
+
 export class ClientProcess {
   readonly inHand: InHand;
   /** Its connections to dependencies on which a request has no response yet. */
@@ -34,11 +42,11 @@ export class ClientProcess {
   /** How many pull requests it has sent. */
   pulls = 0;
   /** The messages that have no response yet, and until when it may retry them. */
-  readonly #unanswered = new Map<string, { readonly label: string; readonly untilMs: number }>();
+  readonly #unanswered = new Map<string, Awaited>();
   /** The messages that had a response. If it sends one of these again, that is no retry. */
   readonly #answered = new Map<string, true>();
   /** Its lost acks and terms that have asked for a confirmation, by subject, and until when it may wait for that. */
-  readonly #unconfirmed = new Map<string, { readonly label: string; readonly untilMs: number }>();
+  readonly #unconfirmed = new Map<string, Awaited>();
   readonly #endedPulls = new Map<string, EndedPull>();
   #hasConnected = false;
   #reconnectedMs = -Infinity;
@@ -61,11 +69,18 @@ export class ClientProcess {
 
   /** A message that it may still send again, because no response came; null: none. */
   get awaited(): string | null {
+    return this.#stillAwaited[0]?.label ?? null;
+  }
+
+  /** Whether it may still wait for what a fault has lost. */
+  get awaitsLostFrame(): boolean {
+    return !this.isEnded && this.#stillAwaited.some(({ isLost }) => isLost);
+  }
+
+  get #stillAwaited(): Awaited[] {
     const nowMs = Date.now();
-    return (
-      [...this.#unanswered.values(), ...this.#unconfirmed.values()].find(
-        ({ untilMs }) => untilMs > nowMs,
-      )?.label ?? null
+    return [...this.#unanswered.values(), ...this.#unconfirmed.values()].filter(
+      ({ untilMs }) => untilMs > nowMs,
     );
   }
 
@@ -182,7 +197,7 @@ export class ClientProcess {
    */
   onLostAckRequest(subject: string, label: string, isSilent: boolean): void {
     const untilMs = Date.now() + (isSilent ? LATE_RETRY_WITHIN_MS : RETRY_WITHIN_MS);
-    setBounded(this.#unconfirmed, subject, { label, untilMs });
+    setBounded(this.#unconfirmed, subject, { label, untilMs, isLost: true });
   }
 
   onAckPassed(subject: string): void {
@@ -191,6 +206,10 @@ export class ClientProcess {
 
   /** Waits longer for the retry of this message. */
   expectLateRetry({ key, label, sentMs }: OpenRequest): void {
-    setBounded(this.#unanswered, key, { label, untilMs: sentMs + LATE_RETRY_WITHIN_MS });
+    setBounded(this.#unanswered, key, {
+      label,
+      untilMs: sentMs + LATE_RETRY_WITHIN_MS,
+      isLost: true,
+    });
   }
 }
