@@ -1615,6 +1615,45 @@ describe('the extra points', () => {
     expect([lostAt(-5), lostAt(5)]).toEqual([[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], []]);
   });
 
+  it.each([
+    ['one by one', 100, 4],
+    ['together', 1, 5],
+  ])('lose the publishes of requests that come %s', (_, everyMs, count) => {
+    const steps = Array.from({ length: 5 }, (_, at): TimedStep[] => {
+      const receivedMs = at * everyMs;
+      const request = { service: 'shop', label: `ask ${at}`, subject: 'ask', isLost: false };
+      return [
+        { ...request, kind: 'request', subscription: 'ask', atMs: receivedMs },
+        { ...request, kind: 'publish', subject: 'in.out', atMs: receivedMs + 10 },
+        {
+          ...request,
+          kind: 'reply',
+          subscription: 'ask',
+          atMs: receivedMs + 20,
+          handling: { receivedMs, workMs: 20 },
+        },
+      ];
+    })
+      .flat()
+      .sort((one, other) => one.atMs - other.atMs);
+    const options = { ...optionsOf('losePublish'), extraPoints: 25 };
+    const { trials } = planSearch(baselineOf([], { steps }), options);
+    expect(trials.filter(({ goal }) => goal.isExtra === true)).toHaveLength(count);
+  });
+
+  it('kill an importer at each publish, but no relay that the test may wake', () => {
+    const steps = Array.from({ length: 10 }, (_, at): TimedStep => {
+      const fields = { label: `out ${at}`, subject: 'in.out', atMs: at };
+      return { service: 'shop', kind: 'publish', isLost: false, ...fields };
+    });
+    const counts = [0, 10].map((sentByTest) => {
+      const options = { ...optionsOf('killBeforePublish'), extraPoints: 25 };
+      const { trials } = planSearch({ ...baselineOf([], { steps }), sentByTest }, options);
+      return trials.filter(({ goal }) => goal.isExtra === true).length;
+    });
+    expect(counts).toEqual([10, 0]);
+  });
+
   it('go by their message, and are not tried again at another', () => {
     const baseline = baselineOf(work([20, 20], 'serial'));
     const { trials } = planSearch(baseline, { ...optionsOf('loseAck'), extraPoints: 25 });
@@ -2011,6 +2050,16 @@ describe('the result', () => {
       'not tested: any fault but killBeforeAck',
       "what no search can see (lockstep's docs/search.md#what-the-search-cannot-see)",
     ]);
+  });
+
+  it('names the latest kill after the frame of an extra point', () => {
+    const options = { ...optionsOf('killAfterAck'), extraPoints: 25 };
+    const baseline = baselineOf(work([20, 20], 'serial', () => 0));
+    const { lines } = resultOf(baseline, options, ({ nth }) => ({
+      ...proved(''),
+      lagMs: nth === 5 ? 8.5 : 3,
+    }));
+    expect(lines.join()).toContain('a write less than 9 ms after an ack');
   });
 
   it('sums up the extra points, and names those without room or proof', () => {

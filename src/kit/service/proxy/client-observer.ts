@@ -366,16 +366,16 @@ export class ClientObserver implements ConnectionObserver {
       nowMs < this.#refusal.untilMs &&
       this.#refusal.fits({ subject, label, identity: identityOf(frame, label) }) &&
       connection.isOpen;
+    const forwardsRequest = (reply !== null && this.#traffic.received.has(reply)) || undefined;
     // The refusal may begin with this very frame.
-    const step = { kind: 'publish', subject, label } as const;
+    const step = { kind: 'publish', subject, label, ...defined({ forwardsRequest }) } as const;
     if (this.#pass({ ...step, ...operationIn(headers) }, connection.isOpen && !isRefused()))
       return true;
     if (!isRefused()) return false;
     const { body = null, isOutage = false, unanswered = 0 } = this.#refusal;
     const isAnswered = reply !== null && this.#refused >= unanswered;
     // With the reply subject of a request that it has received, the response is for that client.
-    if (isAnswered && !this.#respond(connection, reply, body) && !this.#traffic.received.has(reply))
-      return false;
+    if (isAnswered && !this.#respond(connection, reply, body) && !forwardsRequest) return false;
     this.#refused++;
     if (isOutage && reply !== null)
       this.#process.expectLateRetry(this.#traffic.requests.get(reply)!);

@@ -75,6 +75,8 @@ export interface Step {
   readonly removesKey?: string;
   /** Of a publish and its acknowledgement: it expects an empty subject, as the creation of a key does. */
   readonly createsKey?: true;
+  /** Of a publish: it has the reply subject of a request that a service has received. */
+  readonly forwardsRequest?: true;
   /** Of an HTTP response: its status came well before its end. */
   readonly isStreamed?: boolean;
   /** Of a step that finishes a message. */

@@ -34,6 +34,17 @@ export function repliesInParts({ services, streams }: Baseline): string[] {
   );
 }
 
+/** A stream then answers the client, and that response passes no proxy of a service. */
+export function forwardedRequests({ services, streams }: Baseline): string[] {
+  return services.flatMap(({ name, steps }) => {
+    const forwarded = steps.filter(({ forwardsRequest }) => forwardsRequest);
+    return sitesIn(forwarded, streams).map(
+      ({ where }) =>
+        `a lost reply to a request that ${name} passes on to ${siteText(where)}, unless a service sends it (let the test repeat a request)`,
+    );
+  });
+}
+
 /** A thread shares the process of the test. */
 export function missingProcess({ name, isFunction = false }: KnownService): string[] {
   return isFunction

@@ -10,6 +10,7 @@ import {
   advisoryHandlers,
   ANYTHING_ELSE,
   BEHIND_TLS,
+  forwardedRequests,
   givenUpDownstream,
   idleInstances,
   kindsMissingIn,
@@ -33,7 +34,7 @@ import type { FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import { QUICK_MS, type Goal, type Point } from './goal.js';
 import type { Miss } from './injection.js';
-import { killGaps } from './kill-gaps.js';
+import { killGaps, killLags } from './kill-gaps.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
 import { pointText } from './point-text.js';
 import { mixedPublishes, untimedRelays, unwokenRelays } from './publish-sites.js';
@@ -177,6 +178,7 @@ export class Coverage {
       ...this.#failingHandlers(),
       ...streamedResponses(this.#baseline),
       ...repliesInParts(this.#baseline),
+      ...forwardedRequests(this.#baseline),
       ...killGaps(this.#results),
       ...unansweredDeliveries(this.#baseline),
       ...this.#services.flatMap(unusedSources),
@@ -210,6 +212,7 @@ export class Coverage {
       ...this.#substitutes(),
       ...this.#missedPaths(),
       ...this.#extraPointsLeftOut(),
+      ...killLags(this.#results),
       ...(early ? ['the full ack wait'] : []),
       ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),
       ANYTHING_ELSE,

@@ -24,7 +24,9 @@ export function atEachEnd(trigger: FaultTrigger): PointFinder {
 /** At each publish of a handler. Only the ends of handlers tell those from a relay's, if a service has any. */
 export const atEachPublish: PointFinder = atEach('publish', (steps, { baseline }) => {
   const [isOfHandlers, isStored] = [handlersRule(steps), storedIn(baseline)];
-  const endsNone = inputsIn(steps).length > 0 && steps.every(({ handling }) => !handling);
+  // A relay may need a later message of the test to wake it, and none is held back.
+  const mayBeWoken = inputsIn(steps).length === 0 && baseline.sentByTest > 0;
+  const endsNone = !mayBeWoken && steps.every(({ handling }) => !handling);
   return (site) => {
     const isMeant = isOfHandlers(site);
     return (step) => isMeant || (endsNone && isStored(step));
@@ -33,7 +35,7 @@ export const atEachPublish: PointFinder = atEach('publish', (steps, { baseline }
 
 /**
  * At each publish to a stream that a service may not drop. A NATS request may get an error as its reply,
- * which a test need not accept at the last one.
+ * which a test need not accept at the last one, unless it sends others together with that.
  */
 export function atEachOwedPublish(trigger: 'publish' | 'publishAck'): PointFinder {
   return atEach(trigger, (steps, { baseline }) => {
@@ -43,13 +45,22 @@ export function atEachOwedPublish(trigger: 'publish' | 'publishAck'): PointFinde
       storedIn(baseline),
     ];
     return (site) => {
-      const [isMeant, last] = [isOfHandlers(site), ends.get(site.steps.at(-1)!)?.[0]];
+      const [isMeant, final] = [isOfHandlers(site), site.steps.at(-1)!];
+      const last = countInHand(steps, final) > 1 ? undefined : ends.get(final)?.[0];
       return (step) =>
         isMeant &&
         isStored(step) &&
         ends.get(step)?.every((end) => comesAgain(end) || end !== last) === true;
     };
   });
+}
+
+/** How many NATS requests were open at a step. */
+function countInHand(steps: readonly TimedStep[], { atMs }: TimedStep): number {
+  return steps.filter(
+    (end) =>
+      end.handling && !comesAgain(end) && end.handling.receivedMs <= atMs && atMs <= end.atMs,
+  ).length;
 }
 
 /** Whether no relay or timer publishes at a site. A relay may leave its retry to later work, and none need follow. */

@@ -86,6 +86,8 @@ export interface Proof {
   readonly deliveries?: readonly string[];
   /** It went by the count, and the frame of the point's message came later. */
   readonly metAnotherFrame?: true;
+  /** Of a kill that races with the service: how long after its frame it may have come. */
+  readonly lagMs?: number;
   /** How long the handler took, if it was done too soon. */
   readonly handlerMs?: number;
   /** What the service did calls for further trials, each at this point with these fields. */

@@ -1,11 +1,13 @@
-/** Two writes of a handler can both lie between two of its random kills. A pass says how far apart those were. */
+/** The writes that no kill can have met. A pass says how short their time was. */
 import { groupBy, maxOf } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import type { Goal } from './goal.js';
+import type { Proof } from './injection.js';
 import type { Trial } from './report.js';
 
+/** Two writes of a handler can both lie between two of its random kills. */
 export function killGaps(
   results: readonly { readonly trial: Trial; readonly goal: Goal | null }[],
 ): string[] {
@@ -26,6 +28,20 @@ export function killGaps(
     ? ` (the widest gap, in the handler of ${plain(widest.of)})`
     : '';
   return [`a kill between writes less than ${duration(Math.ceil(widest.ms))} apart${where}`];
+}
+
+/** The write after a frame can win its race with the kill, and only one trial aims at each message. */
+export function killLags(
+  results: readonly { readonly proof: Proof | null; readonly goal: Goal | null }[],
+): string[] {
+  const lagsMs = results.flatMap(({ proof, goal }) =>
+    goal?.isExtra === true ? (proof?.lagMs ?? []) : [],
+  );
+  if (lagsMs.length === 0) return [];
+  const lag = duration(Math.ceil(maxOf(lagsMs)));
+  return [
+    `a write less than ${lag} after an ack, a reply or a publish, if only some messages make it`,
+  ];
 }
 
 /** The same for the goals whose delays count from the same moment of the same handler. */

@@ -71,6 +71,34 @@ onServers('the order and the pace of a test', () => {
       expect([verdict, failure?.point]).toMatchObject(['violated', { fault, hold: 0 }]);
     });
 
+    it('the wait for a lost confirmation does not count toward the limits of the test', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        nats.arm({ fault: 'loseAck', nth: 1, staysOpen: true });
+        const jobs = await nats.stream(JOBS);
+        const [MISTAKE, CONSUMER] = ['awaits its confirmations', '{ "ack_wait": 600000000000 }'];
+        const env = { MISTAKE, CONSUMER, BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await jobs.publish(['a', 'b'].map((body) => ({ subject: 'jobs.a', body })));
+        const worker = jobs.consumer('worker');
+        await Promise.all([worker.drained(), nats.settled({ within: '30s' })]);
+        expect(await worker.state()).toMatchObject({ acked: 2 });
+      };
+      await withNats(test, searches.onOneServer());
+    });
+
+    it('a pass names the replies that a service leaves to a stream', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        await nats.stream(JOBS);
+        await nats.stream({ name: 'RESULTS', subjects: ['results'] });
+        const env = { MISTAKE: 'forwards requests', BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        for (const id of ['a', 'b', 'c']) await nats.request('ask', id);
+        await nats.settled();
+      };
+      const { notTested } = await searches.search(test, { only: ['killAfterPublish'] });
+      expect(notTested.join()).toContain('a lost reply to a request that mistakes passes on');
+    });
+
     it.each(['every', 'its own pauses'])(
       'the later messages of a test with %s overtake a redelivery',
       async (pace) => {

@@ -81,7 +81,7 @@ export function endedWithoutTheFrame(_: Ending, on: Injection): Proof {
 /** @internal */
 export function endedInTime({ lagMs }: Ending): Proof {
   return lagMs <= LATE_MS
-    ? proved(`the kill came within ${duration(Math.ceil(lagMs))}`)
+    ? { ...proved(`the kill came within ${duration(Math.ceil(lagMs))}`), lagMs }
     : missed('late', `the machine was busy, so the kill may have come ${duration(lagMs)} late`);
 }
 
