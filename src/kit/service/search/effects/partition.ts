@@ -50,6 +50,8 @@ interface Expiry {
 interface Partition extends Observed {
   readonly lengthMs: number;
   readonly broken: number;
+  /** The most that it has had at once. One for each job or probe is hardly ever open, but makes attempts too. */
+  readonly connections: number;
   /** The most attempts to connect that one server has refused, of all its connections together. */
   readonly attempts: number;
   /** Null: the service was at work. */
@@ -74,8 +76,7 @@ export async function cutOff(on: Injection): Promise<Partition> {
     return maxOf(refused);
   };
   const expiry = point.at === 'idle' ? await asHarness(outlastConsumers(on)) : null;
-  const requests =
-    expiry === null ? await asHarness(outlastClient(on, attempts, connections.length)) : null;
+  const requests = expiry === null ? await asHarness(outlastClient(on, attempts)) : null;
   const broken = connections.filter(({ isEnded }) => isEnded).length;
   const endedMs = Date.now();
   const tries = attempts();
@@ -89,6 +90,7 @@ export async function cutOff(on: Injection): Promise<Partition> {
     endedMs,
     lengthMs: endedMs - fromMs,
     broken,
+    connections: service.proxies.observer.mostConnections,
     attempts: tries,
     expiry,
     work,
@@ -119,7 +121,7 @@ export function outlasted(partition: Partition, on: Injection): Proof {
 }
 
 function wasLongEnough(partition: Partition, { service }: Injection): Proof {
-  const { lengthMs, broken, attempts, expiry } = partition;
+  const { lengthMs, broken, connections, attempts, expiry } = partition;
   const length = duration(lengthMs, 0);
   if (broken === 0) return missed('noEffect', 'it had no connection');
   if (expiry === null) {
@@ -129,9 +131,9 @@ function wasLongEnough(partition: Partition, { service }: Injection): Proof {
     const usedUp = partition.limitsDeliveries
       ? [`a silent link that outlasts the max_deliver of ${service.group}`]
       : [];
-    if (broken > 1) {
+    if (connections > 1) {
       const why = 'because the attempts of its connections cannot be told apart';
-      return proved(`${text}, by ${broken} connections`, [
+      return proved(`${text}, by ${connections} connections`, [
         `${client} later than the partitions above, ${why}`,
         `a break of only one connection of ${service.group}`,
         ...usedUp,
@@ -170,13 +172,13 @@ export function mayStillGiveUp(connections: number, attempts: number): boolean {
 async function outlastClient(
   { service, services, point, gate, options, parts: { signal, traffic } }: Injection,
   attempts: () => number,
-  connections: number,
 ): Promise<Step[] | null> {
   const thirdMs = parsePositiveDuration('partitionFor', options.partitionFor ?? SHORTEST) / 3;
   const untilMs = Date.now() + (options.partitionFor === undefined ? LONGEST_MS : 0);
   // A standby takes over after a time of its own, which no attempt to connect shows.
   const mayTakeOver = point.together === true && siblingsOf(service, services).length === 0;
-  const mayStillChange = (): boolean => mayTakeOver || mayStillGiveUp(connections, attempts());
+  const mayStillChange = (): boolean =>
+    mayTakeOver || mayStillGiveUp(service.proxies.observer.mostConnections, attempts());
   const heal = await service.partition();
   await passes(thirdMs, signal);
   const accept = service.proxies.reject();

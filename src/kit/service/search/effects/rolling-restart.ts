@@ -26,6 +26,7 @@ export const AFTER_NOTICE = 'a message after a lame-duck notice';
 const MOVE_WITHIN = '45s';
 /** By default, clients wait 2 s between two attempts. */
 const RECONNECT_MS = 5_000;
+const UNTIMED_MS_MAX = 500;
 /** A client that knows other servers tries them before it has spent both on one. */
 const STAYS_MAX = { attempts: 5, ms: 10_000 };
 /** By default, a server keeps its clients this long after its notice. */
@@ -45,6 +46,8 @@ interface RollingRestart extends Observed {
   readonly movedAgain: ReadonlySet<string>;
   /** The services of which a connection stayed without a server. */
   readonly partly: ReadonlySet<string>;
+  /** Those that had a part of their connections for long, which `recoverWithin` does not count. */
+  readonly untimed: ReadonlySet<string>;
   /** The streams and consumers that were away with a server. */
   readonly single: ReadonlySet<string>;
   /** The services that received a message between a lame-duck notice and the end of that server. */
@@ -66,7 +69,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     new Set<string>(),
   ];
   const moves: Service[] = [];
-  const [warned, metNotice] = [new Set<string>(), new Set<string>()];
+  const [warned, metNotice, untimed] = [new Set<string>(), new Set<string>(), new Set<string>()];
   using absences = new Absences(services);
   for (const server of inTurn(on)) {
     const hit = services.filter(({ proxies }) => proxies.connected.includes(server));
@@ -85,7 +88,10 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     await asHarness(servers.stopForRestart(server));
     const sinceMs = Date.now();
     await Promise.all(
-      movers.map((service, at) => untilMoved(service, counts[at]!, { server, absences }, on)),
+      movers.map(async (service, at) => {
+        await untilMoved(service, counts[at]!, { server, absences }, on);
+        if (counts[at]! > 1 && Date.now() - sinceMs > UNTIMED_MS_MAX) untimed.add(service.group);
+      }),
     );
     // That message or its ack may have been lost with the connection.
     if (warned.size > 0) on.helpNow();
@@ -108,6 +114,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     ),
     worked,
     partly,
+    untimed,
     single,
     metNotice,
   };
@@ -180,7 +187,7 @@ async function sendAfterNotice(
 }
 
 /** @internal */
-export function workedElsewhere(seen: RollingRestart, { point }: Injection): Proof {
+export function workedElsewhere(seen: RollingRestart, { point, options }: Injection): Proof {
   const { left, moved, movedAgain, worked, partly, single, metNotice } = seen;
   if (left.size === 0) return missed('noEffect', 'no service was connected');
   const stayed = [...left].filter((name) => !moved.has(name));
@@ -193,6 +200,7 @@ export function workedElsewhere(seen: RollingRestart, { point }: Injection): Pro
   const notTested = [
     ...(stayed.length === 0 ? [] : [`a move to another server by ${listed(stayed)} (one URL)`]),
     ...Array.from(partly, (name) => `a connection of ${name} that did not move to another server`),
+    ...(options.recoverWithin === undefined ? [] : Array.from(seen.untimed, untimedMoveOf)),
     ...idle.map((name) => workOf(name) + why),
     ...[...moved].filter((name) => !movedAgain.has(name)).map(secondMoveOf),
     ...(point.amidMessages === true ? unmet : []),
@@ -211,6 +219,10 @@ export function workedElsewhere(seen: RollingRestart, { point }: Injection): Pro
 
 function workOf(service: string): string {
   return `work of ${service} while a server is away`;
+}
+
+function untimedMoveOf(service: string): string {
+  return `recoverWithin while some connections of ${service} had moved to another server, and others not yet`;
 }
 
 function noticeTo(service: string): string {

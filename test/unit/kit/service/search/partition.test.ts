@@ -23,11 +23,13 @@ it.each([
   ],
 ])(
   'a pass names what %i connections with %i attempts leave open',
-  (broken, attempts, notTested) => {
+  (connections, attempts, notTested) => {
     const partition = {
       endedMs: 0,
       lengthMs: 45_000,
-      broken,
+      // The others may be those of a probe.
+      broken: 1,
+      connections,
       attempts,
       expiry: null,
       work: null,
@@ -50,6 +52,7 @@ it.each([
     endedMs: 0,
     lengthMs: 15_000,
     broken: 1,
+    connections: 1,
     attempts: 12,
     expiry: null,
     work: null,
