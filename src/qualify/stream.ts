@@ -183,6 +183,7 @@ export class TestedStream {
       ...shared,
       stream: this.name,
       configs: () => this.revisions.configs,
+      created: () => this.created[0]?.answer ?? {},
       periods: () => this.periods(Infinity),
       prng: prng.fork(label),
       ledger: this.ledger,

@@ -2,6 +2,7 @@
  * Publishes atomic batches. A batch is stored whole and in a row, or not at all, and never without
  * its commit or with a gap. Upstream: jetstream_batching.go.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { counted, grouped } from '../../base/text.js';
 import type { Published } from '../ledger.js';
 import { BATCH_ID } from '../publisher.js';
@@ -15,6 +16,7 @@ const LENGTHS = [2, 3, 4, 5];
 const GAPS = [0, 1, 2].flatMap((lost) => [0, 1, 2, 3].map((later) => ({ lost, later })));
 /** A server keeps 50 open batches of a stream, each for 10 s. */
 const EVERY_MS = 500;
+const OPEN_MS = 500;
 
 export const batches: Workload = {
   topic: 'atomic batches',
@@ -31,6 +33,12 @@ interface Batch {
   readonly isComplete: boolean;
 }
 
+interface OpenBatch {
+  readonly messages: Published[];
+  /** The headers of the last message. */
+  readonly commit: Record<string, string>;
+}
+
 class Batches implements Client {
   confirmed = 0;
   readonly load = {
@@ -44,6 +52,7 @@ class Batches implements Client {
   readonly #lengths: Deck<number>;
   #kind: string | undefined;
   #stepsSinceFaults = 0;
+  #hasOverlapped = false;
 
   constructor(context: Context) {
     this.#context = context;
@@ -71,13 +80,29 @@ class Batches implements Client {
   }
 
   async #step(): Promise<string | null> {
-    const { publisher, ledger, prng, disturbances } = this.#context;
+    const { prng, disturbances } = this.#context;
     const isFirstAfter = !disturbances.areOn && this.#stepsSinceFaults++ === 0;
     if (isFirstAfter || (disturbances.areOn && prng.chance('abandon', 1, 8))) this.#begin(false);
     if (isFirstAfter) for (const gap of GAPS) this.#sendWithGap(gap);
     else if (disturbances.areOn && prng.chance('gap', 1, 8))
       this.#sendWithGap(prng.pick('which gap', GAPS));
-    const { messages, commit } = this.#begin(true);
+    return await (disturbances.areOn || this.#hasOverlapped
+      ? this.#commit(this.#begin(true))
+      : this.#overlap());
+  }
+
+  /** Real clients take their time, and there are several of them. */
+  async #overlap(): Promise<string | null> {
+    const both = [this.#begin(true), this.#begin(true)];
+    await sleep(OPEN_MS);
+    const failures = await Promise.all(both.map((each) => this.#commit(each)));
+    const failure = failures.find((each) => each !== null) ?? null;
+    this.#hasOverlapped = failure === null;
+    return failure;
+  }
+
+  async #commit({ messages, commit }: OpenBatch): Promise<string | null> {
+    const { publisher, ledger } = this.#context;
     this.#kind = `store ${messages.length + 1} messages`;
     const { message, failure } = await publisher.send(publisher.nextSubject(), commit);
     const { seq } = message;
@@ -99,11 +124,8 @@ class Batches implements Client {
     messages.push(last);
   }
 
-  /** Sends all messages of a batch but the last. Returns them, and the headers of the last. */
-  #begin(
-    isComplete: boolean,
-    gap?: Gap,
-  ): { messages: Published[]; commit: Record<string, string> } {
+  /** Sends all messages of a batch but the last. */
+  #begin(isComplete: boolean, gap?: Gap): OpenBatch {
     const { prng, publisher } = this.#context;
     const id = `batch-${this.#batches.length}`;
     const headersOf = (at: number): Record<string, string> => {

@@ -5,10 +5,10 @@
  */
 import { maxOf, minOf, spread } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
-import { counted, grouped } from '../../base/text.js';
+import { counted, duration, grouped } from '../../base/text.js';
 import { API_ERROR } from '../../nats/assumptions.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.js';
-import { isScaled } from '../config.js';
+import { isScaled, isSet } from '../config.js';
 import { EXPIRY_GRACE_MS, type LimitPeriod } from '../limits.js';
 import type { Published } from '../ledger.js';
 import type { Sent } from '../publisher.js';
@@ -80,7 +80,22 @@ class MessageIds implements Client {
   }
 
   get untested(): string[] {
-    return this.#hasFailedAtOnce ? [IDS_AT_ONCE] : [];
+    const limitMs = this.#windowLimitMs;
+    return [
+      this.#hasFailedAtOnce && IDS_AT_ONCE,
+      limitMs < Infinity &&
+        `message ids older than the servers' default window of ${duration(limitMs, 0)}`,
+    ].filter((topic) => topic !== false);
+  }
+
+  /** The servers' own limits can shorten the default window. Infinite: they do not. */
+  get #windowLimitMs(): number {
+    const { configs, created } = this.#context;
+    const first = configs()[0]!;
+    const confirmedMs = numberOf(created()['duplicate_window']) / 1e6 || Infinity;
+    return !isSet(first['duplicate_window']) && confirmedMs < windowMsOf(first)
+      ? confirmedMs
+      : Infinity;
   }
 
   /** After an update, a follower keeps the timer of the longer window. Upstream: stream.go, updateWithAdvisory. */
@@ -89,7 +104,8 @@ class MessageIds implements Client {
   }
 
   #knownUntilMs(storedMs: number, periods = this.#context.periods()): number {
-    return minOf(periods.map((period) => forgottenMs(period, storedMs)));
+    const limitMs = storedMs + this.#windowLimitMs;
+    return minOf([limitMs, ...periods.map((period) => forgottenMs(period, storedMs))]);
   }
 
   audit(seen: Seen): Obstacle[] {

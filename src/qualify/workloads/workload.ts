@@ -31,6 +31,8 @@ export interface Context {
   readonly streamNames?: readonly string[];
   /** Every configuration that the stream may have had, from the first on. */
   readonly configs: () => readonly StreamConfig[];
+  /** The first one as the servers confirmed it, with their defaults. */
+  readonly created: () => Json;
   /** When each of them can have been in force. */
   readonly periods: () => readonly LimitPeriod[];
   readonly admin: JetStreamAdmin;

@@ -281,6 +281,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['knows no id in flight', 'duplicated', { workloads: ['messageIds'] }],
   ['creates an old key again', 'overwritten', { workloads: ['compareAndSet'] }],
   ['overlooks a gap after the faults', 'torn', { workloads: ['batches'] }],
+  ['keeps one open batch', 'unavailable', { workloads: ['batches'] }],
   ['reads a wrong value', 'changed', { workloads: ['compareAndSet'] }],
   ['overlooks a late gap before the commit', 'torn', { workloads: ['batches'] }],
   ['takes the previous revision', 'overwritten', { workloads: ['compareAndSet'] }],

@@ -397,6 +397,8 @@ export class Model {
 
   #stage(message: Message, header: (name: string) => string): Json {
     const staged = [...(this.#batches.get(header('Batch-Id')) ?? []), message];
+    const isLatest = [...this.#batches.keys()].at(-1) === header('Batch-Id');
+    if (staged.length > 1 && !isLatest && this.#has('keeps one open batch')) return REFUSED;
     this.#batches.set(header('Batch-Id'), staged);
     if (header('Batch-Commit') === '') return {};
     if (staged.length === Number(header('Batch-Sequence')))

@@ -20,6 +20,7 @@ it('an id that came twice at once was called a duplicate, and is new when it com
   };
   const client = messageIds.clientOf({
     configs: () => [{}],
+    created: () => ({}),
     periods: () => [{ facts: { config: {} }, fromMs: 0, untilMs: Infinity }],
     disturbances: { areOn: false },
     mayLackMessages: () => false,
@@ -40,6 +41,7 @@ async function symptomsOfRepeat(context: object, removedMs = Infinity): Promise<
   });
   const client = messageIds.clientOf({
     configs: () => [{}],
+    created: () => ({}),
     periods: () => [{ facts: { config: {} }, fromMs: 0, untilMs: Infinity }],
     disturbances: { areOn: true },
     prng: { chance: () => true, pick: (_: string, [first]: unknown[]) => first },
@@ -53,6 +55,10 @@ async function symptomsOfRepeat(context: object, removedMs = Infinity): Promise<
   const seen = { held: new Map(), seqOf: ({ seq }: Published) => seq, removedMs: () => removedMs };
   return (await client.audit(seen as never)).map(({ symptom }) => symptom);
 }
+
+it('an id is stored again after the shorter default window of the servers', async () => {
+  expect(await symptomsOfRepeat({ created: () => ({ duplicate_window: 10e9 }) })).toEqual([]);
+});
 
 it.each([
   ['only a server that is down has', { lapses: [{ fromMs: 0, untilMs: 40_000 }] }, ['duplicated']],
@@ -90,6 +96,7 @@ it('the load repeats the oldest id again and again, and the newest one that a fa
   };
   const { load } = messageIds.clientOf({
     configs: () => [{}],
+    created: () => ({}),
     periods: () => [{ facts: { config: {} }, fromMs: 0, untilMs: Infinity }],
     disturbances,
     prng: { chance: () => false },
@@ -115,6 +122,7 @@ it.each([
   ];
   const client = messageIds.clientOf({
     configs: () => [{}],
+    created: () => ({}),
     periods: () => [],
     disturbances: { areOn: true },
     prng: { chance: () => true, pick: (_: string, [first]: unknown[]) => first },
@@ -138,6 +146,7 @@ it.each([
   };
   const client = messageIds.clientOf({
     configs: () => [{}],
+    created: () => ({}),
     periods: () => [],
     disturbances: { areOn: false },
     publisher: { send, nextSubject: () => 'a' },
