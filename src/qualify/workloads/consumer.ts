@@ -48,6 +48,7 @@ const CARELESS_ONE_IN = { first: 20, again: 4 };
 const LAPSES_MAX = 10;
 /** It also loses deliveries in a row, and may outlast the faults. */
 const DROPPED_MIN = { gaps: 4, deliveries: 10 };
+const DEFAULT_PENDING_LIMIT = 1_000;
 /** A longer wait is an incident. */
 const FOR_A_REDELIVERY = { withinMs: 3_000 + WAIT_NS_MAX / 1e6, everyMs: 20 };
 export const WAITING_PULL = 'a waiting pull of the consumer ';
@@ -323,7 +324,7 @@ export class TestedConsumer implements Client, Changeable {
     const maxDeliver = limitOf(this.sent, 'max_deliver');
     const rules = { limit: maxOf(limits), room: minOf(limits), maxDeliver, waitMs, pendingMs };
     // A message that is used up has to give up its room.
-    await this.#redeliveryLimits.reach(publish, isStored);
+    await this.#redeliveryLimits.reach({ publish, publishOther: () => publish(1), isStored });
     await this.#pendingLimit.reach({ ...rules, publish, isStored }, signal);
     this.#dueMistakes = due;
   }
@@ -340,9 +341,11 @@ export class TestedConsumer implements Client, Changeable {
     this.#dueMistakes = due;
   }
 
-  /** Those that it may have now. */
+  /** Those that it may have now. The servers' own limits can lower the default. */
   get #pendingLimits(): number[] {
-    return this.#changes.map((each) => this.#pendingLimitAfter(each));
+    const confirmed = limitOf(this.answer, 'max_ack_pending');
+    const lowered = confirmed < DEFAULT_PENDING_LIMIT ? confirmed : Infinity;
+    return this.#changes.map((each) => Math.min(lowered, this.#pendingLimitAfter(each)));
   }
 
   /** Its own `max_ack_pending` with these changes, or else that of its stream's `consumer_limits`. */

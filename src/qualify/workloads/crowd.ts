@@ -1,6 +1,6 @@
 /**
  * A worker that has crashed leaves many messages open, and no new one need follow. Each of them has to come
- * again, also after a redelivery, and a consumer with room has to fill it, whichever message has made it.
+ * again, also after a redelivery and after the ack of another, and a consumer with room has to fill it, whichever message has made it.
  */
 import { maxOf } from '../../base/collections.js';
 import { poll } from '../../io/waits.js';
@@ -9,10 +9,13 @@ import type { Cause } from './redelivery-limits.js';
 
 /** As long as a stall. */
 export const FOR_A_DELIVERY = { withinMs: 40_000, everyMs: 50 };
-/** What brings the messages back each time. Each cause follows each one once. */
-const ROUNDS: readonly Cause[] = ['the ack wait', 'the ack wait', 'a nak', 'a nak', 'the ack wait'];
-/** Only a single message shows that a nak leaves a timer: in a crowd, that of another would do. */
-const ROUNDS_ALONE: readonly Cause[] = ['a nak', 'the ack wait'];
+/** What brings the messages back each time. In a crowd each cause follows each one, and the worker acknowledges one message on the way. */
+const ROUNDS = {
+  beforeAck: ['the ack wait'],
+  afterAck: ['the ack wait', 'a nak', 'a nak', 'the ack wait'],
+  // Only this shows that a nak leaves a timer: in a crowd, that of another message would do.
+  single: ['a nak', 'the ack wait'],
+} as const;
 
 /** A delivery that the worker has not answered. */
 export interface Unanswered {
@@ -44,12 +47,14 @@ export interface Lack {
 }
 
 export class Crowd {
+  /** Whether a message has had all the redeliveries that are awaited. */
+  hasReturned = false;
   /** The messages that were sent, less those that the stream was found to lack. */
   readonly #stored: Set<Published>;
   readonly #delayed: ReadonlyMap<Published, Delayed>;
   readonly #rules: CrowdRules;
-  readonly #rounds: readonly Cause[];
-  #acknowledged = 0;
+  readonly #isSingle: boolean;
+  #acknowledged: Published | null = null;
 
   /** @param delayed  the worker keeps it up to date */
   constructor(
@@ -60,33 +65,47 @@ export class Crowd {
     this.#stored = new Set(sent);
     this.#delayed = delayed;
     this.#rules = rules;
-    this.#rounds = (sent.length === 1 ? ROUNDS_ALONE : ROUNDS).slice(0, rules.maxDeliver - 1);
-  }
-
-  /** Whether a message has had all the redeliveries that are awaited. */
-  get hasReturned(): boolean {
-    return [...this.#delayed.values()].some(({ attempt }) => attempt > this.#rounds.length);
+    this.#isSingle = sent.length === 1;
   }
 
   /** Null: all has come that the stream still holds. */
   async firstLack(signal: AbortSignal): Promise<Lack | null> {
-    const lack = (await this.#lackOfRoom(signal)) ?? (await this.#lackOfRedeliveries(signal));
-    const newest = [...this.#delayed.values()].at(-1);
-    if (lack !== null || newest === undefined) return lack;
-    newest.ack();
-    this.#acknowledged++;
-    return await this.#lackOfRoom(signal);
+    const lack = await this.#lackOfRoom(signal);
+    if (lack !== null) return lack;
+    if (this.#isSingle) return await this.#lackOfRedeliveries(ROUNDS.single, signal);
+    // The others have to have a delivery left after the ack.
+    const before = this.#rules.maxDeliver > 2 ? ROUNDS.beforeAck : [];
+    return (
+      (await this.#lackOfRedeliveries(before, signal)) ??
+      (await this.#lackAfterAck(signal)) ??
+      (await this.#lackOfRedeliveries(ROUNDS.afterAck, signal))
+    );
   }
 
-  async #lackOfRedeliveries(signal: AbortSignal): Promise<Lack | null> {
-    const open = [...this.#delayed.keys()];
-    for (const [at, cause] of this.#rounds.entries()) {
-      const owed = (): Published[] =>
-        open.filter((each) => this.#delayed.get(each)!.attempt <= at + 1);
-      if (cause === 'a nak') for (const message of owed()) this.#delayed.get(message)!.nak();
-      const messages = await this.#stillOwed(owed, signal);
+  #lackAfterAck(signal: AbortSignal): Promise<Lack | null> {
+    const [message = null, newest] = [...this.#delayed].at(-1) ?? [];
+    this.#acknowledged = message;
+    newest?.ack();
+    return this.#lackOfRoom(signal);
+  }
+
+  /** Until the ack, the rounds count from the first delivery, because the ack wait may have passed already. */
+  async #lackOfRedeliveries(rounds: readonly Cause[], signal: AbortSignal): Promise<Lack | null> {
+    const open = [...this.#delayed]
+      .filter(([message]) => message !== this.#acknowledged)
+      .map(([message, { attempt }]) => ({ message, from: this.#acknowledged ? attempt : 1 }));
+    const owedAfter = (count: number): Published[] =>
+      open.flatMap(({ message, from }) =>
+        this.#delayed.get(message)!.attempt < Math.min(from + count, this.#rules.maxDeliver)
+          ? message
+          : [],
+      );
+    for (const [at, cause] of rounds.entries()) {
+      if (cause === 'a nak') for (const each of owedAfter(at + 1)) this.#delayed.get(each)!.nak();
+      const messages = await this.#stillOwed(() => owedAfter(at + 1), signal);
       if (messages > 0) return { what: 'redeliveries', messages };
     }
+    this.hasReturned = owedAfter(rounds.length).length < open.length;
     return null;
   }
 
@@ -97,7 +116,7 @@ export class Crowd {
     const owed = (): Published[] => {
       const latestMs = maxOf(Array.from(this.#delayed.values(), (each) => each.atMs));
       hasRested ||= Date.now() - latestMs > waitMs / 2;
-      const isFull = this.#delayed.size - this.#acknowledged >= room;
+      const isFull = this.#delayed.size - Number(this.#acknowledged !== null) >= room;
       return isFull ? [] : [...this.#stored].filter((each) => !this.#delayed.has(each));
     };
     const messages = await this.#stillOwed(owed, signal);

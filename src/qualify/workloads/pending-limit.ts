@@ -40,6 +40,11 @@ interface CrowdPlan extends CrowdRules {
   readonly publish: (nth: number) => Promise<Published>;
 }
 
+interface CrowdLack extends Lack {
+  /** The size of the crowd. */
+  readonly sent: number;
+}
+
 export interface Excess {
   readonly limit: number;
   readonly pending: number;
@@ -54,7 +59,7 @@ export class PendingLimit {
   #fromMs = Infinity;
   readonly #delayed = new Map<Published, Delayed>();
   #excess: Excess | null = null;
-  #lack: Lack | null = null;
+  #lack: CrowdLack | null = null;
 
   /** True: it is answered later. */
   delays(message: Published, isFirst: boolean, delivery: Unanswered): boolean {
@@ -89,8 +94,19 @@ export class PendingLimit {
     await this.#lookForExcess(sent, plan);
     if (waitMs < STEADY_WAIT_NS / 1e6) return;
     const crowd = new Crowd(sent, this.#delayed, plan);
-    this.#lack ??= await crowd.firstLack(signal);
+    const lack = this.#lack === null ? await crowd.firstLack(signal) : null;
+    if (lack !== null) this.#lack = { ...lack, sent: sent.length };
     this.hasReturned = crowd.hasReturned;
+    this.#lookForLateExcess(plan.limit);
+  }
+
+  /** A message was pending from its first delivery to its latest, whatever can have removed it or used it up. */
+  #lookForLateExcess(limit: number): void {
+    const all = [...this.#delayed.values()];
+    const pendingAt = ({ firstMs: timeMs }: Delayed): number =>
+      all.filter(({ firstMs, atMs }) => firstMs <= timeMs && timeMs < atMs).length;
+    const pending = maxOf(all.slice(limit).map(pendingAt));
+    if (pending > limit) this.#excess ??= { limit, pending };
   }
 
   async #lookForExcess(
@@ -150,12 +166,13 @@ function exceeded(title: string, { limit, pending }: Excess): Obstacle {
   return { symptom: 'exceeded', amount: pending - limit, parts, isFinal: true, text };
 }
 
-function lacking(title: string, { what, messages }: Lack): Obstacle {
+function lacking(title: string, { what, messages, sent }: CrowdLack): Obstacle {
   const [time, count] = [duration(FOR_A_DELIVERY.withinMs), counted(messages, 'message')];
   const text =
     what === 'room'
       ? `for ${time} ${title} held back ${count}, with room under its max_ack_pending`
       : `for ${time} ${title} did not deliver ${count} again that its worker had left open`;
   const parts = [what === 'room' ? 'max_ack_pending' : 'redeliveries'];
-  return { symptom: 'undelivered', amount: THOUSANDTHS, parts, isFinal: true, text };
+  const amount = Math.ceil((THOUSANDTHS * messages) / sent);
+  return { symptom: 'undelivered', amount, parts, isFinal: true, text };
 }

@@ -42,6 +42,14 @@ interface GivenUp {
   isUsedUp: boolean;
 }
 
+/** Those for this consumer. */
+interface Messages {
+  readonly publish: () => Promise<Published>;
+  /** One that the worker acknowledges. */
+  readonly publishOther: () => Promise<unknown>;
+  readonly isStored: (message: Published) => Promise<boolean>;
+}
+
 interface Refusal {
   readonly atMs: number;
   /** A redelivery that takes this long may be that of the ack wait. */
@@ -141,19 +149,15 @@ export class RedeliveryLimits {
     return this.#givenUp.some((each) => each.message === message);
   }
 
-  /** @param publish  a message for this consumer */
-  async reach(
-    publish: () => Promise<Published>,
-    isStored: (message: Published) => Promise<boolean>,
-  ): Promise<void> {
+  async reach(messages: Messages): Promise<void> {
     if (this.#maxDeliver > DELIVERIES_MAX) return;
     for (const end of ['a nak', 'the ack wait'] as const) {
-      let own = await this.#giveUp(end, publish);
+      let own = await this.#giveUp(end, messages);
       for (let inRow = 1; own.deliveries > this.#maxDeliver && this.#tooOften.size === 0; inRow++) {
         if (inRow === MISCOUNTED) this.#tooOften.add(own.seq!);
-        else own = await this.#giveUp(end, publish);
+        else own = await this.#giveUp(end, messages);
       }
-      if (!own.isUsedUp || !(await isStored(own.message!))) return;
+      if (!own.isUsedUp || !(await messages.isStored(own.message!))) return;
     }
     this.isReached = true;
   }
@@ -182,14 +186,19 @@ export class RedeliveryLimits {
     return this.#naks.filter(({ isCalm }) => isCalm);
   }
 
-  async #giveUp(end: Cause, publish: () => Promise<Published>): Promise<GivenUp> {
+  async #giveUp(end: Cause, { publish, publishOther }: Messages): Promise<GivenUp> {
     const isRefuted = (): boolean => this.#tooOften.size > 0;
     const own: GivenUp = { end, deliveries: 0, isUsedUp: false };
     this.#givenUp.push(own);
     const { seq } = await publish();
     await poll(UNTIL_USED_UP, () => seq === null || own.isUsedUp || isRefuted());
-    if (own.message === undefined) this.#givenUp.pop();
-    else await poll(WATCHED, isRefuted);
+    if (own.message === undefined) {
+      this.#givenUp.pop();
+      return own;
+    }
+    // The ack of another message must not make the consumer forget its count.
+    await publishOther();
+    await poll(WATCHED, isRefuted);
     return own;
   }
 

@@ -266,6 +266,16 @@ onServers('consumers of a scenario', () => {
       ]);
     });
 
+    it('a lower default of the servers is reached, and no stall', async () => {
+      const { createDurable } = JetStreamAdmin.prototype;
+      using _create = vi
+        .spyOn(JetStreamAdmin.prototype, 'createDurable')
+        .mockImplementation(function (this: JetStreamAdmin, stream, config) {
+          return createDurable.call(this, stream, { ...config, max_ack_pending: 100 });
+        });
+      expect((await runWith({})).verdict).toBe('held');
+    });
+
     it('a full consumer that delivers nothing again is found', async () => {
       const { take } = TestedConsumer.prototype;
       using reach = vi.spyOn(PendingLimit.prototype, 'reach');
@@ -282,6 +292,7 @@ onServers('consumers of a scenario', () => {
       });
       const { streams } = await runWith({ max_ack_pending: 20 });
       expect(streams[0]!.reasons.join()).toContain('books did not deliver 20 messages again');
+      expect(streams[0]!.symptoms).toMatchObject([{ symptom: 'undelivered', amount: 800 }]);
     });
 
     it.each([

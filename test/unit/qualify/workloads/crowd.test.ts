@@ -9,6 +9,7 @@ interface Model {
   readonly fills?: readonly [number, number];
   /** Whether the ack wait brings a message back, by its place and by what has brought it last time. */
   readonly expires?: (place: number, last: string) => boolean;
+  readonly acksAll?: boolean;
   readonly isStored?: boolean;
   /** It is so busy with redeliveries that it never rests. */
   readonly isBusy?: boolean;
@@ -16,7 +17,7 @@ interface Model {
 
 const ROOM = 10;
 
-async function judge(model: Model): Promise<[lack: string, hasReturned: boolean]> {
+async function judge(model: Model): Promise<string> {
   const { size = 15, maxDeliver = Infinity, fills = [ROOM, ROOM], expires = () => true } = model;
   const ledger = new Ledger(0);
   const sent = Array.from({ length: size }, () => ledger.add('a', 16, 0));
@@ -30,6 +31,7 @@ async function judge(model: Model): Promise<[lack: string, hasReturned: boolean]
     if (attempt > maxDeliver) return;
     open.set(message, cause);
     const ack = (): void => {
+      if (model.acksAll === true) open.clear();
       open.delete(message);
       fill(fills[1]);
     };
@@ -46,34 +48,31 @@ async function judge(model: Model): Promise<[lack: string, hasReturned: boolean]
   fill(fills[0]);
   const crowd = new Crowd(sent, delayed, { room: ROOM, maxDeliver, waitMs: 2_000, isStored });
   const lack = await crowd.firstLack(new AbortController().signal);
-  return [lack === null ? 'none' : `${lack.what} ${lack.messages}`, crowd.hasReturned];
+  if (lack !== null) return `${lack.what} ${lack.messages}`;
+  return crowd.hasReturned ? 'returned' : 'not tested';
 }
 
-it.each<[string, Model, string, boolean]>([
-  ['is correct', {}, 'none', true],
-  ['has a single message', { size: 1 }, 'none', true],
-  ['has a low max_deliver', { maxDeliver: 2 }, 'none', true],
-  ['repeats only the oldest', { expires: (place) => place === 0 }, 'redeliveries 9', true],
-  ['repeats only once', { expires: (_, last) => last !== 'wait' }, 'redeliveries 10', false],
-  ['forgets after a nak', { expires: (_, last) => last !== 'nak' }, 'redeliveries 10', false],
-  [
-    'forgets a single one so',
-    { size: 1, expires: (_, last) => last !== 'nak' },
-    'redeliveries 1',
-    false,
-  ],
+it.each<[string, Model, string]>([
+  ['is correct', {}, 'returned'],
+  ['has a single message', { size: 1 }, 'returned'],
+  ['has a low max_deliver', { maxDeliver: 2 }, 'returned'],
+  ['repeats only the oldest', { expires: (place) => place === 0 }, 'redeliveries 9'],
+  ['repeats only once', { expires: (_, last) => last !== 'wait' }, 'redeliveries 9'],
+  ['forgets after a nak', { expires: (_, last) => last !== 'nak' }, 'redeliveries 10'],
+  ['forgets a single one so', { size: 1, expires: (_, last) => last !== 'nak' }, 'redeliveries 1'],
   [
     'repeats nothing under max_deliver',
     { maxDeliver: 50, expires: () => false },
     'redeliveries 10',
-    false,
   ],
-  ['has lost some of its room', { fills: [8, 8] }, 'room 7', true],
-  ['gets no room from an ack out of turn', { fills: [ROOM, 0] }, 'room 5', true],
-  ['has lost its messages to a limit', { isStored: false, expires: () => false }, 'none', false],
-  ['never gets to new messages', { fills: [8, 8], isBusy: true }, 'none', true],
-])('a consumer that %s', async (_, model, lack, hasReturned) => {
+  ['takes one ack for all', { size: 8, acksAll: true }, 'redeliveries 7'],
+  ['does so with a low max_deliver', { size: 8, acksAll: true, maxDeliver: 2 }, 'redeliveries 7'],
+  ['has lost some of its room', { fills: [8, 8] }, 'room 7'],
+  ['gets no room from an ack out of turn', { fills: [ROOM, 0] }, 'room 5'],
+  ['has lost its messages to a limit', { isStored: false, expires: () => false }, 'not tested'],
+  ['never gets to new messages', { fills: [8, 8], isBusy: true }, 'returned'],
+])('a consumer that %s', async (_, model, result) => {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
-  expect(await judge(model)).toEqual([lack, hasReturned]);
+  expect(await judge(model)).toBe(result);
 });

@@ -25,3 +25,22 @@ it('a consumer that takes a redelivery for room exceeds its limit', async () => 
   );
   expect(limit.obstacles('it', null)).toMatchObject([{ parts: ['max_ack_pending'], amount: 5 }]);
 });
+
+it('messages that all came again were pending together, also under a low max_deliver', async () => {
+  const [limit, ledger] = [new PendingLimit(), new Ledger(0)];
+  const deliver = (message: Published, attempt: number): boolean =>
+    limit.delays(message, attempt === 1, { attempt, ack: () => undefined, nak: () => undefined });
+  const publish = async (): Promise<Published> => {
+    const message = ledger.add('a', 16, Date.now());
+    ledger.acknowledge(message, ledger.messages.length);
+    deliver(message, 1);
+    const firstMs = Date.now();
+    await expect.poll(() => Date.now()).toBeGreaterThan(firstMs);
+    deliver(message, 2);
+    return message;
+  };
+  const rules = { limit: 2, room: 2, maxDeliver: 2, waitMs: 1_000, pendingMs: 0 };
+  const isStored = (): Promise<boolean> => Promise.resolve(false);
+  await limit.reach({ ...rules, publish, isStored }, new AbortController().signal);
+  expect(limit.obstacles('it', null)).toMatchObject([{ symptom: 'exceeded' }]);
+});

@@ -7,6 +7,15 @@ afterEach(() => vi.restoreAllMocks());
 const partsOf = (limits: RedeliveryLimits): string[] =>
   limits.obstacles('it').flatMap(({ parts }) => parts);
 
+const messagesOf = (
+  publish: () => Promise<Published>,
+  isStored: boolean,
+): Parameters<RedeliveryLimits['reach']>[0] => ({
+  publish,
+  publishOther: () => Promise.resolve(),
+  isStored: () => Promise.resolve(isStored),
+});
+
 it.each<[afterMs: number, attempt: number, parts: string[]]>([
   [499, 2, ['ack_wait']],
   [500, 2, []],
@@ -64,7 +73,7 @@ it('a server that never counts beyond one is refuted by the deliveries themselve
     while (limits.note(message, { seq: 1, attempt: 1 }, isFirst) === 'a nak') isFirst = false;
     return Promise.resolve({ ...message, seq: 1 });
   };
-  await limits.reach(publish, () => Promise.resolve(true));
+  await limits.reach(messagesOf(publish, true));
   expect(partsOf(limits)).toEqual(['max_deliver']);
 });
 
@@ -100,8 +109,22 @@ it.concurrent.each<[miscounted: number, parts: string[]]>([
       limits.note(message, { seq, attempt }, at === 0);
     return Promise.resolve({ ...message, seq });
   };
-  await limits.reach(publish, () => Promise.resolve(false));
+  await limits.reach(messagesOf(publish, false));
   expect(partsOf(limits)).toEqual(parts);
+});
+
+it.concurrent('a server that forgets its count at the ack of another message is refuted', async () => {
+  const [limits, ledger] = [new RedeliveryLimits(2), new Ledger(0)];
+  const deliver = (attempt: number): unknown =>
+    limits.note(ledger.messages.at(-1)!, { seq: ledger.messages.length, attempt }, attempt === 1);
+  const publish = (): Promise<Published> => {
+    const message = ledger.add('a', 16, 0);
+    for (const attempt of [1, 2]) deliver(attempt);
+    return Promise.resolve({ ...message, seq: ledger.messages.length });
+  };
+  const publishOther = (): Promise<unknown> => Promise.resolve(deliver(2));
+  await limits.reach({ ...messagesOf(publish, true), publishOther });
+  expect(partsOf(limits)).toEqual(['max_deliver']);
 });
 
 it.each<[afterMs: number, tries: number, parts: string[]]>([
@@ -158,7 +181,7 @@ it('a server that counts only naks toward max_deliver is refuted', async () => {
     }
     return Promise.resolve({ ...message, seq });
   };
-  await limits.reach(publish, () => Promise.resolve(true));
+  await limits.reach(messagesOf(publish, true));
   expect(partsOf(limits)).toEqual(['max_deliver']);
 });
 
