@@ -1641,6 +1641,22 @@ describe('the extra points', () => {
     expect(trials.filter(({ goal }) => goal.isExtra === true)).toHaveLength(count);
   });
 
+  it('kill the reader of an ordered consumer at each publish, though it answers a health check', () => {
+    const own = { service: 'shop', isLost: false };
+    const health = { ...own, label: 'health', subject: 'health', subscription: 'health' };
+    const steps: TimedStep[] = [
+      { ...health, kind: 'request', atMs: 0 },
+      { ...health, kind: 'reply', atMs: 1, handling: { receivedMs: 0, workMs: 1 } },
+      ...[1, 2, 3, 4].flatMap((seq): TimedStep[] => [
+        { ...own, ...deliveryOf(seq), atMs: 10 * seq },
+        { ...own, kind: 'publish', label: `out ${seq}`, subject: 'in.out', atMs: 10 * seq + 1 },
+      ]),
+    ];
+    const options = { ...optionsOf('killAfterPublish'), extraPoints: 25 };
+    const { trials } = planSearch({ ...baselineOf([], { steps }), sentByTest: 5 }, options);
+    expect(trials.filter(({ goal }) => goal.isExtra === true)).toHaveLength(4);
+  });
+
   it('kill an importer at each publish, but no relay that the test may wake', () => {
     const steps = Array.from({ length: 10 }, (_, at): TimedStep => {
       const fields = { label: `out ${at}`, subject: 'in.out', atMs: at };

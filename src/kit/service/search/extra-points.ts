@@ -4,6 +4,7 @@
  */
 import { groupBy } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
+import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { isTriggeredBy, storedIn } from './frame-points.js';
@@ -24,12 +25,15 @@ export function atEachEnd(trigger: FaultTrigger): PointFinder {
 /** At each publish of a handler. Only the ends of handlers tell those from a relay's, if a service has any. */
 export const atEachPublish: PointFinder = atEach('publish', (steps, { baseline }) => {
   const [isOfHandlers, isStored] = [handlersRule(steps), storedIn(baseline)];
+  const inputs = inputsIn(steps);
+  const answered = new Set(steps.filter(({ handling }) => handling).map(sourceKey));
+  const unanswered = inputs.filter((step) => !answered.has(sourceKey(step)));
   // A relay may need a later message of the test to wake it, and none is held back.
-  const mayBeWoken = inputsIn(steps).length === 0 && baseline.sentByTest > 0;
-  const endsNone = !mayBeWoken && steps.every(({ handling }) => !handling);
+  const endsFew =
+    inputs.length === 0 ? baseline.sentByTest === 0 : 2 * unanswered.length > inputs.length;
   return (site) => {
     const isMeant = isOfHandlers(site);
-    return (step) => isMeant || (endsNone && isStored(step));
+    return (step) => isMeant || (endsFew && isStored(step));
   };
 });
 

@@ -28,6 +28,8 @@ const SHORTEST = '15s';
 const LONGEST_MS = 45_000;
 /** By default the JavaScript client gives up a server after 10 attempts, and the others after 60. */
 const ATTEMPTS = 12;
+/** That client waits 2 s between them, so a shorter partition outlasts it only if all attempts were its own. */
+const DEFAULT_CLIENT_MS = 25_000;
 /** The server looks at a consumer once in each period of its threshold, and then asks the cluster. */
 const EXPIRY_SLACK_MS = 10_000;
 const LOOK_EVERY_MS = 200;
@@ -120,7 +122,7 @@ export function outlasted(partition: Partition, on: Injection): Proof {
   return { ...proof, text: `${proof.text}, and ${came}`, tested };
 }
 
-function wasLongEnough(partition: Partition, { service }: Injection): Proof {
+function wasLongEnough(partition: Partition, { service, options }: Injection): Proof {
   const { lengthMs, broken, connections, attempts, expiry } = partition;
   const length = duration(lengthMs, 0);
   if (broken === 0) return missed('noEffect', 'it had no connection');
@@ -141,7 +143,9 @@ function wasLongEnough(partition: Partition, { service }: Injection): Proof {
     }
     // One that fell silent and then worked again may only have backed off.
     const late = attempts < ATTEMPTS ? [`${client} after more than ${tries} to connect`] : [];
-    return proved(text, [...late, ...usedUp]);
+    const isShort = options.partitionFor === undefined && lengthMs < DEFAULT_CLIENT_MS;
+    const shared = `${client}, if a health check or another connection made some of its attempts`;
+    return proved(text, [...late, ...(isShort ? [shared] : []), ...usedUp]);
   }
   if (expiry.due.length === 0) return missed('noEffect', 'it had no consumer that expires');
   return expiry.left.length === 0

@@ -35,12 +35,16 @@ it.each([
       work: null,
       limitsDeliveries: false,
     };
-    const on = { service: { group: 'shop' } } as unknown as Injection;
+    const on = { service: { group: 'shop' }, options: {} } as unknown as Injection;
     expect(outlasted(partition, on)).toMatchObject({ miss: null, notTested });
   },
 );
 
 it.each([
+  [
+    { lengthMs: 15_000 },
+    'a client of shop that gives up, if a health check or another connection made some of its attempts',
+  ],
   [{ work: [] }, 'new work while shop is disconnected'],
   [{ limitsDeliveries: true }, 'a silent link that outlasts the max_deliver of shop'],
   [
@@ -50,7 +54,7 @@ it.each([
 ])('a pass names what %j leaves open', (seen, text) => {
   const usual = {
     endedMs: 0,
-    lengthMs: 15_000,
+    lengthMs: 30_000,
     broken: 1,
     connections: 1,
     attempts: 12,
@@ -58,6 +62,6 @@ it.each([
     work: null,
     limitsDeliveries: false,
   };
-  const on = { service: { group: 'shop' } } as unknown as Injection;
+  const on = { service: { group: 'shop' }, options: {} } as unknown as Injection;
   expect(outlasted({ ...usual, ...seen }, on).notTested).toEqual([text]);
 });
