@@ -325,7 +325,8 @@ export class TestedConsumer implements Client, Changeable {
     const rules = { limit: maxOf(limits), room: minOf(limits), maxDeliver, waitMs, pendingMs };
     // A message that is used up has to give up its room.
     await this.#redeliveryLimits.reach({ publish, publishOther: () => publish(1), isStored });
-    await this.#pendingLimit.reach({ ...rules, publish, isStored }, signal);
+    const delivered = (): number => this.delivered;
+    await this.#pendingLimit.reach({ ...rules, publish, isStored, delivered }, signal);
     this.#dueMistakes = due;
   }
 

@@ -39,6 +39,8 @@ export interface CrowdRules {
   /** The ack wait. */
   readonly waitMs: number;
   readonly isStored: (message: Published) => Promise<boolean>;
+  /** How many different messages the worker has got in the whole run. */
+  readonly delivered: () => number;
 }
 
 export interface Lack {
@@ -109,9 +111,12 @@ export class Crowd {
     return null;
   }
 
-  /** Redeliveries go first, so a consumer that never gets to their end owes no new message. */
+  /**
+   * Redeliveries go first, so a consumer that never gets to their end owes no new message. So do
+   * earlier messages, such as the crowd of another consumer.
+   */
   async #lackOfRoom(signal: AbortSignal): Promise<Lack | null> {
-    const { room, waitMs } = this.#rules;
+    const { room, waitMs, delivered } = this.#rules;
     let hasRested = false;
     const owed = (): Published[] => {
       const latestMs = maxOf(Array.from(this.#delayed.values(), (each) => each.atMs));
@@ -119,8 +124,12 @@ export class Crowd {
       const isFull = this.#delayed.size - Number(this.#acknowledged !== null) >= room;
       return isFull ? [] : [...this.#stored].filter((each) => !this.#delayed.has(each));
     };
-    const messages = await this.#stillOwed(owed, signal);
-    return messages > 0 && hasRested ? { what: 'room', messages } : null;
+    for (;;) {
+      const before = delivered();
+      const messages = await this.#stillOwed(owed, signal);
+      if (messages === 0 || !hasRested) return null;
+      if (delivered() === before) return { what: 'room', messages };
+    }
   }
 
   /** Waits until each of them has come or is gone. Returns how many are left. */

@@ -10,6 +10,8 @@ interface Model {
   /** Whether the ack wait brings a message back, by its place and by what has brought it last time. */
   readonly expires?: (place: number, last: string) => boolean;
   readonly acksAll?: boolean;
+  /** It first delivers this many earlier messages, one in each ack wait. */
+  readonly backlog?: number;
   readonly isStored?: boolean;
   /** It is so busy with redeliveries that it never rests. */
   readonly isBusy?: boolean;
@@ -23,6 +25,7 @@ async function judge(model: Model): Promise<string> {
   const sent = Array.from({ length: size }, () => ledger.add('a', 16, 0));
   const delayed = new Map<Published, Delayed>();
   const open = new Map<Published, string>();
+  let backlog = model.backlog ?? 0;
   const fill = (most: number): void => {
     for (const each of sent) if (open.size < most && !delayed.has(each)) deliver(each, 'new');
   };
@@ -41,12 +44,15 @@ async function judge(model: Model): Promise<string> {
   // Each look at the stream takes an ack wait, and a quarter of a stall.
   const isStored = (): Promise<boolean> => {
     vi.advanceTimersByTime(10_000);
+    if (backlog > 0 && --backlog === 0) fill(fills[0]);
     for (const [message, last] of open)
       if (expires(sent.indexOf(message), last)) deliver(message, 'wait');
     return Promise.resolve(model.isStored ?? true);
   };
-  fill(fills[0]);
-  const crowd = new Crowd(sent, delayed, { room: ROOM, maxDeliver, waitMs: 2_000, isStored });
+  if (backlog === 0) fill(fills[0]);
+  const delivered = (): number => delayed.size - backlog;
+  const rules = { room: ROOM, maxDeliver, waitMs: 2_000, isStored, delivered };
+  const crowd = new Crowd(sent, delayed, rules);
   const lack = await crowd.firstLack(new AbortController().signal);
   if (lack !== null) return `${lack.what} ${lack.messages}`;
   return crowd.hasReturned ? 'returned' : 'not tested';
@@ -55,6 +61,7 @@ async function judge(model: Model): Promise<string> {
 it.each<[string, Model, string]>([
   ['is correct', {}, 'returned'],
   ['has a single message', { size: 1 }, 'returned'],
+  ['is still at earlier messages', { backlog: 8 }, 'returned'],
   ['has a low max_deliver', { maxDeliver: 2 }, 'returned'],
   ['repeats only the oldest', { expires: (place) => place === 0 }, 'redeliveries 9'],
   ['repeats only once', { expires: (_, last) => last !== 'wait' }, 'redeliveries 9'],

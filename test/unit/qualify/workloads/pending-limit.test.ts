@@ -20,7 +20,16 @@ it('a consumer that takes a redelivery for room exceeds its limit', async () => 
     return Promise.resolve(true);
   };
   await limit.reach(
-    { limit: 2, room: 2, maxDeliver: Infinity, waitMs: 1, pendingMs: Infinity, publish, isStored },
+    {
+      limit: 2,
+      room: 2,
+      maxDeliver: Infinity,
+      waitMs: 1,
+      pendingMs: Infinity,
+      publish,
+      isStored,
+      delivered: () => 0,
+    },
     new AbortController().signal,
   );
   expect(limit.obstacles('it', null)).toMatchObject([{ parts: ['max_ack_pending'], amount: 5 }]);
@@ -39,7 +48,14 @@ it('messages that all came again were pending together, also under a low max_del
     deliver(message, 2);
     return message;
   };
-  const rules = { limit: 2, room: 2, maxDeliver: 2, waitMs: 1_000, pendingMs: 0 };
+  const rules = {
+    limit: 2,
+    room: 2,
+    maxDeliver: 2,
+    waitMs: 1_000,
+    pendingMs: 0,
+    delivered: () => 0,
+  };
   const isStored = (): Promise<boolean> => Promise.resolve(false);
   await limit.reach({ ...rules, publish, isStored }, new AbortController().signal);
   expect(limit.obstacles('it', null)).toMatchObject([{ symptom: 'exceeded' }]);
