@@ -941,6 +941,19 @@ describe('an instance with siblings has to work again after every fault', () => 
     ).toEqual(expected);
   });
 
+  it('a held message waits for the count of a point, also if it has overtaken another', () => {
+    const steps = [1, 2, 4, 3].map((seq, atMs): TimedStep => ({
+      ...deliveryOf(seq),
+      service: 'shop',
+      sentAs: seq,
+      atMs,
+      isLost: false,
+    }));
+    const baseline = baselineOf([], { steps });
+    const point = { fault: 'sigterm', service: 'shop', nth: 3 } as const;
+    expect([4, 3].map((number) => inputsBefore(point, number, baseline))).toEqual([3, 0]);
+  });
+
   it('the others get their trial at a point that leaves them a message', () => {
     const baseline = baselineOf(messages, { hasSiblings: true, steps: shared });
     const goals = [messages.length, 2].map((nth) => ({

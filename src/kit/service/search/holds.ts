@@ -76,7 +76,8 @@ export function inputsBefore(
   const isSent = (step: TimedStep, at: number): boolean =>
     (step.sentAs ?? numberOf(step) ?? Math.ceil(((at + 1) * sends.length) / inputs.length)) <
     number;
-  return inputs.slice(0, count).every(isSent) ? count : 0;
+  // Instances can have got them out of order, and a trial counts them as they come.
+  return inputs.filter(isSent).length >= count ? count : 0;
 }
 
 /**
