@@ -35,6 +35,7 @@ import { untilFetched } from './idleness.js';
 import {
   missed,
   siblingsOf,
+  UNTIMED_MS_MAX,
   type FaultTarget,
   type Hit,
   type Injection,
@@ -57,7 +58,6 @@ const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 /** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
 const AFTER_A_HANG_MS = 1_000;
-const UNTIMED_MS_MAX = 500;
 const UNTIMED = 'recoverWithin while lockstep waited to leave an instance alone';
 const AWAIT_IT = 'await nats.settled() before the checks, and again after a request that they send';
 

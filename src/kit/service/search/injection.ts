@@ -94,6 +94,9 @@ export interface Proof {
   readonly further?: readonly Partial<FaultPoint>[];
 }
 
+/** A pass names a longer wait of lockstep's own that `recoverWithin` does not count. */
+export const UNTIMED_MS_MAX = 500;
+
 export function proved(text: string, notTested: readonly string[] = []): Proof {
   return { miss: null, text, notTested };
 }

@@ -15,6 +15,7 @@ import {
   missed,
   proved,
   siblingsOf,
+  UNTIMED_MS_MAX,
   type Injection,
   type Observed,
   type Proof,
@@ -26,7 +27,6 @@ export const AFTER_NOTICE = 'a message after a lame-duck notice';
 const MOVE_WITHIN = '45s';
 /** By default, clients wait 2 s between two attempts. */
 const RECONNECT_MS = 5_000;
-const UNTIMED_MS_MAX = 500;
 /** A client that knows other servers tries them before it has spent both on one. */
 const STAYS_MAX = { attempts: 5, ms: 10_000 };
 /** By default, a server keeps its clients this long after its notice. */
