@@ -47,9 +47,12 @@ onServers('consumers of a scenario', () => {
   it.skipIf(old === undefined)('followers that report no progress are not blamed', async () => {
     vi.stubEnv('LOCKSTEP_NATS_SERVER', old);
     onTestFinished(() => void vi.unstubAllEnvs());
+    // A pull can meet "A redelivery without a pull rewinds its consumer" of docs/server-bugs.md.
+    const config = { durable_name: 'books', deliver_subject: 'x' };
     const { summary } = await runHarmed({
-      streams: [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }],
+      streams: [{ config: { name: 'S', num_replicas: 3 }, consumers: [{ config }] }],
     });
+    expect(summary.reasons).toEqual([]);
     expect(summary).toMatchObject({ version: '2.9.10', verdict: 'held' });
     expect(summary.notTested).toContain("the consumers' followers");
     expect(renderStreamsRun(summary, SHOWN)).toMatch(/^held: .*; the scenario has no faults\n/);
