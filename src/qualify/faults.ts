@@ -19,9 +19,12 @@ import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
 import type { Absence, Disturbances } from './disturbances.js';
+import type { Inventory } from './inventory.js';
+import { untilFollowing } from './mixed-followers.js';
 import { MixedLeaders } from './mixed-leaders.js';
 import { untilWorkingInOutage } from './outages.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
+import { groupsOf } from './replica-groups.js';
 import type { TestedStream } from './stream.js';
 import { untilWorking } from './upgrade-wait.js';
 
@@ -70,6 +73,7 @@ export interface ScheduleOptions {
   readonly bed: Testbed;
   readonly admin: JetStreamAdmin;
   readonly monitor: ClusterMonitor;
+  readonly inventory: Inventory;
   readonly streams: ReadonlyMap<string, TestedStream>;
   readonly disturbances: Disturbances;
   /** Called with a failure that ends the run. */
@@ -204,13 +208,14 @@ export class FaultSchedule {
 
   /** Waits for work between two upgrades, and again if a leader has to move to the new version. */
   async #workTogether(earlier: readonly Progress[], signal: AbortSignal): Promise<void> {
-    const { plan, streams, disturbances, onEvent } = this.#options;
+    const { plan, admin, inventory, streams, disturbances, onEvent } = this.#options;
     const upgraded = earlier.flatMap(({ outcome }) => outcome.server ?? []);
     const work = async (own: TestedStream[], upgradedMs: number): Promise<TestedStream[]> => {
-      const setting = { limits: plan.stallAtMostMs, disturbances, upgradedMs };
+      const setting = { limits: plan.stallAtMostMs, disturbances, inventory, upgradedMs };
       const working = await untilWorking(own, setting, signal);
+      await untilFollowing(groupsOf(working, admin), setting, signal);
       if (!signal.aborted) await this.#mixedLeaders.look(upgraded);
-      return working;
+      return working.filter(({ mixedStalls }) => mixedStalls.length === 0);
     };
     const lastMs = earlier.findLast(({ overMs }) => overMs !== null)?.overMs ?? this.#now();
     const working = await work([...streams.values()], Date.now() - (this.#now() - lastMs));

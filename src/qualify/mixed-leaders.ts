@@ -1,21 +1,15 @@
 /** An upgraded server returns as a follower, so lockstep has it lead while others still run the old version. */
-import type { Json } from '../base/json.js';
 import { poll } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { placementOf } from '../nats/jetstream/descriptions.js';
-import { replicasOf } from './config.js';
 import type { Disturbances } from './disturbances.js';
+import { groupsOf, type ReplicaGroup } from './replica-groups.js';
 import type { TestedStream } from './stream.js';
 import { MIXED_LEADER } from './untested.js';
 
 /** A leader may hand over to another old server. Only those since 2.11 could be told a successor. */
 const STEP_DOWNS = { withinMs: 20_000, everyMs: 1_000 };
 
-/** The replicas of a stream, or of one of its consumers. */
-interface Group {
-  readonly stream: TestedStream;
-  readonly info: () => Promise<Json>;
-  readonly stepDown: () => Promise<void>;
+interface Group extends ReplicaGroup {
   /** It had one replica at each look, and so no mix of versions. */
   isAlone: boolean;
 }
@@ -101,30 +95,14 @@ export class MixedLeaders {
   }
 
   #groups(): Group[] {
-    const admin = this.#admin;
-    const replicated = this.#streams.filter(({ config }) => replicasOf(config) > 1);
-    return replicated.flatMap((stream) => [
-      {
-        stream,
-        info: () => admin.streamInfo(stream.name),
-        stepDown: () => admin.stepDown(stream.name, null),
-        isAlone: true,
-      },
-      ...stream.consumers.map(({ name }) => ({
-        stream,
-        info: () => admin.consumerInfo(stream.name, name),
-        stepDown: () => admin.stepDownConsumer(stream.name, name),
-        isAlone: true,
-      })),
-    ]);
+    return groupsOf(this.#streams, this.#admin).map((group) => ({ ...group, isAlone: true }));
   }
 }
 
 /** Null: it has no leader, or gives no answer. */
-async function membersOf({ info }: Group, upgraded: readonly string[]): Promise<Members | null> {
-  const { leader, followers } = placementOf(await info().catch(() => ({})));
-  if (leader === null) return null;
-  const servers = [leader, ...followers.map(({ server }) => server)];
+async function membersOf(group: Group, upgraded: readonly string[]): Promise<Members | null> {
+  const servers = await group.servers();
+  if (servers.length === 0) return null;
   const old = servers.filter((server) => !upgraded.includes(server)).length;
-  return { isLeaderNew: upgraded.includes(leader), old, fresh: servers.length - old };
+  return { isLeaderNew: upgraded.includes(servers[0]!), old, fresh: servers.length - old };
 }

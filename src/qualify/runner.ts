@@ -138,7 +138,8 @@ export class Runner {
     await using clients = await connectTo(bed, signal);
     await using entrances = new Entrances(disturbances);
     await entrances.open(bed, signal);
-    const streams = await this.#create(clients, new Inventory(servers, this.hasFollowerStates));
+    const inventory = new Inventory(servers, this.hasFollowerStates);
+    const streams = await this.#create(clients, inventory);
     // A get that only asks whether a message is there can still give a wrong one.
     clients.admin.onMessage = (name, stored) =>
       void streams.get(name)?.identify(foundInStore(stored));
@@ -180,6 +181,7 @@ export class Runner {
       bed,
       ...clients,
       monitor,
+      inventory,
       streams,
       disturbances,
       onError,
