@@ -44,6 +44,7 @@ export async function fillBlocks(
     const isUnique = numberOf(config['max_msgs_per_subject']) > 0;
     let left = Math.min(messages, Math.floor(bytesLeft / size));
     let failures = 0;
+    const { length: earlier } = stream.ledger.messages;
     while (left > 0 && blocksOf(name) < blocks) {
       refuseIfEnded(signal);
       const length = Math.min(left, BATCH.messages, Math.ceil(BATCH.bytes / size));
@@ -53,6 +54,10 @@ export async function fillBlocks(
       if (!isStored) stream.untested.push(CALM_WORK);
       if (!isStored && ++failures === FAILURES_MAX) break;
     }
+    const subjects = stream.ledger.messages.slice(earlier).map(({ subject }) => subject);
+    const full = subjects.length === 0 ? 0 : blocksOf(name);
+    const perBlock = Math.ceil(subjects.length / full);
+    if (full > 0) stream.filling = { size, subjects, perBlock, family: [stream, ...mirrors] };
   }
 }
 

@@ -164,6 +164,8 @@ export class Runner {
     for (const consumer of consumers) void consumer.serve(reader!, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     await monitor.refresh();
+    for (const { name, watch } of tailed)
+      void watch.tail(reader!, Math.max(1, monitor.furthest(name).last), signal);
     const blocks = new Blocks(bed, monitor, [...streams.values()]);
     const payloadMax = clients.admin.connection.info?.max_payload ?? 0;
     await fillBlocks([...streams.values()], {
@@ -172,8 +174,6 @@ export class Runner {
       signal,
     });
     this.blocks = Object.fromEntries([...streams.keys()].map((name) => [name, blocks.of(name)]));
-    for (const { name, watch } of tailed)
-      void watch.tail(reader!, Math.max(1, monitor.furthest(name).last), signal);
     this.#options.onPhase?.('publishing');
     const onError = (error: LockstepError): void => this.#end.abort(error);
     const schedule = new FaultSchedule({

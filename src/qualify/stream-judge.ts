@@ -25,6 +25,7 @@ import { StallWatch } from './stall-watch.js';
 import { isExplained } from './places.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
+import { refill } from './refill.js';
 import { hasReturned } from './returns.js';
 import { Room } from './room.js';
 import { exceededLimits, impossibleReports, lateExpiries } from './running-reports.js';
@@ -204,6 +205,7 @@ export class StreamJudge {
     if (!this.#isOpen) return;
     if (nth === SERIES_READING) await this.#probeConsumers(mirrors);
     if (this.#takesLoad) {
+      if (nth === SERIES_READING) await refill(this.stream);
       const isTaken = this.#passed(
         await (nth === SERIES_READING ? this.#series() : this.#recovery.sample()),
       );

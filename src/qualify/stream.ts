@@ -53,6 +53,7 @@ import { Places, type PlaceRules } from './places.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 import { mayHaveAged, mayHaveOverflowed } from './reach.js';
+import type { Filling } from './refill.js';
 import { Revisions } from './revisions.js';
 import { THOUSANDTHS, type Obstacle } from './symptoms.js';
 import { StreamWatch } from './watch.js';
@@ -118,6 +119,8 @@ export class TestedStream {
   /** Of each message that was read, with its headers. */
   readonly sizes = new Map<Published, number>();
   readonly fillBlocks: number;
+  /** Null: no block was filled. */
+  filling: Filling | null = null;
   readonly isCopied: boolean;
   /** Its longest wait without progress after the faults, of those that ended well. */
   stallMs = 0;

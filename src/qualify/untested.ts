@@ -53,6 +53,7 @@ const EARLY_LOSS = 'early losses and extra messages';
 export const WHEN_FULL = 'the refusals';
 const REPEATED = 'redeliveries';
 export const SEVERAL_BLOCKS = 'several storage blocks';
+export const CHANGED_BLOCKS = 'changes to the full blocks';
 export const LIFTED = 'the later checks within the limits';
 export const DEPARTED = 'the content of former replicas';
 export const EMPTIED = 'the counts and the gets';
@@ -126,6 +127,7 @@ const REMARKS = new Map([
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [OUTAGES.none, ' (add a kill without restartAfter)'],
   [SEVERAL_BLOCKS, ' (set fillBlocks)'],
+  [CHANGED_BLOCKS, ' (a limit or a failed publish has prevented them)'],
   [OUTAGES.leader, ' (only followers stayed away for long enough)'],
   [
     OUTAGES.failing,
@@ -178,6 +180,7 @@ const CHECKS: readonly string[] = [
   MARKER_EXPIRY,
   MIXED_KINDS,
   MIXED_LEADER,
+  CHANGED_BLOCKS,
   BACKLOG,
   FOLLOWERS_BACKLOG,
   INFO,

@@ -1,8 +1,12 @@
 /** No step after the faults may hide what a reading has shown, or keep a later one from showing more. */
 import { once } from 'node:events';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
+import { getOrInsert } from '../../../../src/base/collections.js';
 import { LockstepError } from '../../../../src/base/errors.js';
 import { numberOf, objectOf, type Json } from '../../../../src/base/json.js';
+import { passes } from '../../../../src/io/waits.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import { NatsServer } from '../../../../src/nats/servers/server.js';
@@ -19,6 +23,7 @@ import { TestedStream } from '../../../../src/qualify/stream.js';
 import {
   BACKLOG,
   CALM_WORK,
+  CHANGED_BLOCKS,
   DRAINING,
   EMPTIED,
   INFO,
@@ -26,8 +31,10 @@ import {
   UNCONFIRMED,
 } from '../../../../src/qualify/untested.js';
 import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
+import { StreamWatch } from '../../../../src/qualify/watch.js';
 import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
+import { ACCOUNT } from '../../../../src/testbed/testbed.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, SHOWN, type Harm } from './harmed.js';
 
@@ -167,6 +174,39 @@ onServers('the readings of a stream', () => {
     const { untested } = await runHarmed({ servers: 1, streams, faults });
     const named = [...untested].filter(([, topics]) => topics.includes(SEVERAL_BLOCKS));
     expect(named.map(([name]) => name)).toEqual(['PURGED']);
+  });
+
+  it('read the messages that fill the blocks, and change those blocks after the faults', async () => {
+    const streams = [
+      { config: { name: 'KEYS', subjects: ['keys.>'], max_msgs_per_subject: 2 } },
+      { config: { name: 'FULL', max_msgs: 9_000, discard: 'new' } },
+    ];
+    const tails = vi.spyOn(StreamWatch.prototype, 'tail');
+    const fills = vi.spyOn(Publisher.prototype, 'fill');
+    let folder: string;
+    const sizes = new Map<string, number[]>();
+    const watchFiles: Harm = async (_, signal) => {
+      do
+        for (const file of ['1.blk', '3.blk']) {
+          const size = statSync(join(folder, file), { throwIfNoEntry: false })?.size;
+          if (size !== undefined) getOrInsert(sizes, file, () => []).push(size);
+        }
+      while (await passes(50, signal));
+    };
+    const { summary, untested } = await runHarmed(
+      { servers: 1, fillBlocks: 1, streams },
+      watchFiles,
+      ({ servers }) =>
+        (folder = join(servers.servers[0]!.storeDir, `jetstream/${ACCOUNT}/streams/KEYS/msgs`)),
+    );
+    expect(summary.reasons).toEqual([]);
+    expect(summary.blocks['KEYS']).toBe(1);
+    expect(tails).toHaveBeenCalledBefore(fills);
+    const first = sizes.get('1.blk')!;
+    expect(first.at(-1)).toBeLessThan(first[0]! / 2);
+    expect(sizes.has('3.blk')).toBe(true);
+    const named = [...untested].filter(([, topics]) => topics.includes(CHANGED_BLOCKS));
+    expect(named.map(([name]) => name)).toEqual(['FULL']);
   });
 
   it('count what they had found when a run ends early', async () => {
