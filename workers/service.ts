@@ -8,6 +8,7 @@ import { invariant } from '../src/base/errors.js';
 import {
   FREEZE,
   FROZEN,
+  UNFINISHED,
   type ThreadOrder,
   type ThreadStart,
 } from '../src/kit/service/thread-start.js';
@@ -39,7 +40,7 @@ if (typeof service !== 'function') {
   process.exit(1);
 }
 // Not awaited: a module that waits for it ends with another code when nothing is left to do.
-void (service as (context: object) => unknown)({
+const returned = (service as (context: object) => unknown)({
   urls,
   /** A function that takes the signal ends by itself after `stop`, as a process with a handler. */
   get signal() {
@@ -47,3 +48,8 @@ void (service as (context: object) => unknown)({
     return stopping.signal;
   },
 });
+const reportUnfinished = (): void => {
+  if (stopping.signal.aborted) parentPort!.postMessage(UNFINISHED);
+};
+process.once('beforeExit', reportUnfinished);
+void Promise.resolve(returned).finally(() => process.off('beforeExit', reportUnfinished));

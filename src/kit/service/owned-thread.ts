@@ -9,7 +9,7 @@ import { workerFile, workerFlags } from '../../io/workers.js';
 import { STOP_WITHIN_MS, type Shutdown } from '../../nats/servers/owned-process.js';
 import { ProcessTree } from '../../nats/servers/process-tree.js';
 import { poll, settlesWithin } from '../../io/waits.js';
-import { FREEZE, FROZEN, type ThreadOrder, type ThreadStart } from './thread-start.js';
+import { FREEZE, FROZEN, UNFINISHED, type ThreadOrder, type ThreadStart } from './thread-start.js';
 
 const FREEZING = { withinMs: 10_000, everyMs: 1 };
 
@@ -22,6 +22,7 @@ export class OwnedThread {
   #reason: string | null = null;
   #code: number | null = null;
   #isEndedByUs = false;
+  #isUnfinished = false;
 
   /** @param log  file to which the output is appended, including the error that ends the thread */
   constructor(start: Omit<ThreadStart, 'freeze'>, log: string, env: NodeJS.ProcessEnv) {
@@ -37,6 +38,7 @@ export class OwnedThread {
       stderr: true,
     });
     for (const output of [this.#worker.stdout, this.#worker.stderr]) output.on('data', write);
+    this.#worker.on('message', (said) => (this.#isUnfinished ||= said === UNFINISHED));
     this.#worker.on('error', (error: unknown) => {
       write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
       // The exit follows later, and until then the error could be taken for a text of the service.
@@ -59,6 +61,11 @@ export class OwnedThread {
   /** Whether `end` was called while it ran. */
   get isEndedByUs(): boolean {
     return this.#isEndedByUs;
+  }
+
+  /** Whether it ended after the abort, while its function still waited for something. */
+  get isUnfinished(): boolean {
+    return this.#isUnfinished;
   }
 
   /** Whether it is outside the wait of its event loop. */

@@ -125,6 +125,7 @@ export class Service implements AsyncDisposable {
   #wasReady = false;
   #knowsAllServers = true;
   #hasChildren = false;
+  #wasUnfinished = false;
   /** Whether an error has already reported that the process ended. */
   #isReported = false;
 
@@ -368,6 +369,15 @@ export class Service implements AsyncDisposable {
   }
 
   /**
+   * Whether its function had not returned when an armed fault ended its thread.
+   *
+   * @internal
+   */
+  get wasUnfinished(): boolean {
+    return this.#wasUnfinished;
+  }
+
+  /**
    * Ends the process for an armed fault, waits until the next one is ready, and returns from when
    * it could start. The signal is sent at once, and after SIGKILL no further frame of the process passes.
    *
@@ -382,6 +392,7 @@ export class Service implements AsyncDisposable {
     if (signal === 'SIGKILL') this.proxies.observer.onKill();
     await (whileDown === undefined ? ending : this.#keepDown(running, ending.then(whileDown)));
     const endedMs = Date.now();
+    this.#wasUnfinished ||= 'isUnfinished' in running && running.isUnfinished;
     if (this.#state === 'up') await this.ready();
     return endedMs;
   }

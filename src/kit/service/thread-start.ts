@@ -12,6 +12,9 @@ export interface ThreadStart {
 
 export type ThreadOrder = 'freeze' | 'stop';
 
+/** From the thread: it had nothing left to do after the abort, and its function had not returned. */
+export const UNFINISHED = 'unfinished';
+
 /** Places in `freeze`. */
 export const FREEZE = 0;
 export const FROZEN = 1;

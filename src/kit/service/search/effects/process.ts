@@ -117,13 +117,17 @@ export function endedAtWork(
 }
 
 /**
- * Only the process that lockstep started has an exit code.
+ * Only the process that lockstep started has an exit code. A thread ends when it has nothing to wait for, as a process does.
  *
  * @internal
  */
 export function stoppedAtWork(ending: Ending, on: Injection): Proof {
   const proof = endedAtWork(ending, on);
-  const { hasChildren, group } = on.service;
-  const hidden = `a crash in the shutdown of a child process of ${group}`;
-  return hasChildren ? { ...proof, notTested: [...proof.notTested, hidden] } : proof;
+  const { hasChildren, wasUnfinished, group } = on.service;
+  const hidden = [
+    hasChildren && `a crash in the shutdown of a child process of ${group}`,
+    wasUnfinished &&
+      `the end of the shutdown of ${group} (its function never returned, so a caller that awaits it would hang)`,
+  ].filter((each) => each !== false);
+  return { ...proof, notTested: [...proof.notTested, ...hidden] };
 }
