@@ -35,7 +35,7 @@ import { inputsBefore, withHold } from '../../../src/kit/service/search/holds.js
 import { resultLines } from '../../../src/kit/service/search/result-lines.js';
 import { sideRelaysMet } from '../../../src/kit/service/search/side-relays.js';
 import { withRareStatuses } from '../../../src/kit/service/search/statuses.js';
-import { teamGoals } from '../../../src/kit/service/search/team-points.js';
+import { standbysOf, teamGoals } from '../../../src/kit/service/search/team-points.js';
 import { tellingMet } from '../../../src/kit/service/search/telling-messages.js';
 import { undividedPaths } from '../../../src/kit/service/search/between-messages.js';
 import { requestsLeftOut, whileCutOff } from '../../../src/kit/service/search/request-points.js';
@@ -887,6 +887,25 @@ it.each([
     ({ together, at }) => together && at === 'ready',
   );
   expect(ready.map(({ nth }) => nth)).toEqual(nths);
+});
+
+it.each([
+  ['one key', () => '$KV.lease.leader', [1, 2]],
+  ['a key each', (at: number) => `$KV.lease.${at}`, []],
+])('the standbys of two instances that finish messages and write %s', (_, keyOf, nths) => {
+  const baseline = baselineOf(
+    work([20, 20], 'serial', () => 0),
+    { instances: 2, standby: 0 },
+  );
+  const services = baseline.services.map((each) => {
+    const [first] = each.steps;
+    const writes = [0, 1, 0].map((at) => {
+      return { ...first!, kind: 'publish' as const, subject: keyOf(at), service: `shop ${at}` };
+    });
+    const own = each.steps.map((step) => ({ ...step, service: 'shop 0' }));
+    return { ...each, steps: [...writes, ...own] };
+  });
+  expect(standbysOf(services[0]!)).toEqual(nths);
 });
 
 it('a standby gets its partitions although later work is optional', () => {
