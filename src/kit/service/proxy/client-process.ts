@@ -13,6 +13,7 @@ const LATE_RETRY_WITHIN_MS = 32_000;
 const BACK_OFF_MS = 5_000;
 /** A client that goes on pulls again within this time. */
 const PULL_WITHIN_MS = 10_000;
+const LEADER_CHANGED = '409 Leadership Change';
 
 /** A pull request that a server has ended with a status, such as `503`. */
 export interface EndedPull {
@@ -48,6 +49,8 @@ export class ClientProcess {
   /** Its lost acks and terms that have asked for a confirmation, by subject, and until when it may wait for that. */
   readonly #unconfirmed = new Map<string, Awaited>();
   readonly #endedPulls = new Map<string, EndedPull>();
+  /** By consumer: when the latest such status came. */
+  readonly #leaderChanges = new Map<string, number>();
   #hasConnected = false;
   #reconnectedMs = -Infinity;
   /** Whether it has stored or acknowledged a message since it connected again. */
@@ -123,6 +126,12 @@ export class ClientProcess {
 
   onPullEnded(consumer: string, status: string): void {
     setBounded(this.#endedPulls, consumer, { consumer, status, atMs: Date.now() });
+    if (status.startsWith(LEADER_CHANGED)) setBounded(this.#leaderChanges, consumer, Date.now());
+  }
+
+  /** Whether the change of its consumer's leader has ended a pull request since then. */
+  hasMetLeaderChange(consumer: string, sinceMs: number): boolean {
+    return (this.#leaderChanges.get(consumer) ?? 0) >= sinceMs;
   }
 
   /** Its connections are about to break while it has nothing to send, so it will have nothing to retry. */

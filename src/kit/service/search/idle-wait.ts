@@ -47,24 +47,25 @@ export class IdleWait {
   }
 
   /** A service may pull its consumers in turn, so each steps down at its own moment. */
-  async beforeStepDown(service: Service, consumer: string): Promise<void> {
-    const { at, stream } = this.#point;
-    if (at === 'idle') await this.#untilPulling(service, { stream: stream!, consumer });
+  beforeStepDown(service: Service, consumer: string): Promise<boolean> {
+    return this.#untilPulling(service, { stream: this.#point.stream!, consumer });
   }
 
-  #untilPulling(service: Service, only?: Source): Promise<void> {
+  #untilPulling(service: Service, only?: Source): Promise<boolean> {
     return this.#wait(
       untilPulling(this.#instances(service), this.#target.parts, only),
       `a fault while each pull request of ${service.group} waits`,
     );
   }
 
-  async #wait(hasCome: Promise<boolean>, situation: string): Promise<void> {
+  async #wait(coming: Promise<boolean>, situation: string): Promise<boolean> {
     this.#fromMs ??= Date.now();
     this.#open++;
-    if (!(await hasCome)) this.unmet.add(situation);
+    const hasCome = await coming;
+    if (!hasCome) this.unmet.add(situation);
     this.#open--;
     this.#toMs = Date.now();
+    return hasCome;
   }
 
   #instances(service: Service): Service[] {

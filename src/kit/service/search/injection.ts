@@ -52,8 +52,8 @@ export interface Injection extends FaultTarget, Hit {
   readonly watchSteps: (see: (step: TimedStep) => void) => void;
   /** Begins to redeliver early although the fault is not over. */
   readonly helpNow: () => void;
-  /** At an idle point, waits until the service has a pull request open on this consumer. */
-  readonly untilPulled: (consumer: string) => Promise<void>;
+  /** Waits until the service has a pull request open on this consumer. False: none came. */
+  readonly untilPulled: (consumer: string) => Promise<boolean>;
   /** Gives what an ended process has left to its siblings, and waits for them; null: they need not take it. */
   readonly handOver: (() => Promise<void>) | null;
 }

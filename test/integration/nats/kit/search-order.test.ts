@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { withNats, type SearchedTest } from '../../../../src/index.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { Searches } from '../../../support/nats/searches.js';
-import { IN_FIXTURES, JOBS } from '../../../support/nats/services.js';
+import { IN_FIXTURES, jobs, JOBS } from '../../../support/nats/services.js';
 
 const searches = new Searches();
 afterAll(() => searches[Symbol.dispose]());
@@ -16,12 +16,12 @@ const ROWS = ['z1', 'a1', 'b1', 'a2', 'b2', 'a1', 'z2'];
 function relayTest(MISTAKE: string, writer: 'service' | 'test'): SearchedTest {
   return async ({ nats }) => {
     const BOOKS = `${nats.dir}/books`;
-    const jobs = await nats.stream(JOBS);
+    const stream = await nats.stream(JOBS);
     const results = await nats.stream({ name: 'RESULTS', subjects: ['results.*'] });
     await nats.service(['node', 'relay.mjs'], { ...IN_FIXTURES, env: { MISTAKE, BOOKS } });
     if (writer === 'service') {
       await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env: { BOOKS } });
-      await jobs.publish(ROWS.map((body) => ({ subject: 'jobs.a', body })));
+      await stream.publish(ROWS.map((body) => ({ subject: 'jobs.a', body })));
     } else appendFileSync(BOOKS, `${ROWS.join('\n')}\n`);
     await nats.settled({ quiet: '1s' });
     const published = (await results.messages()).map(({ text }) => text);
@@ -58,11 +58,11 @@ onServers('the order and the pace of a test', () => {
     ] as const)('a service that %s fails at an extra point of %s', async (MISTAKE, fault) => {
       const ids = 'abcdefghi'.split('');
       const test: SearchedTest = async ({ nats }) => {
-        const jobs = await nats.stream(JOBS);
+        const stream = await nats.stream(JOBS);
         await nats.stream({ name: 'RESULTS', subjects: ['results'] });
         const env = { MISTAKE, BOOKS: `${nats.dir}/books` };
         await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
-        await jobs.publish(ids.map((body) => ({ subject: 'jobs.a', body })));
+        await stream.publish(ids.map((body) => ({ subject: 'jobs.a', body })));
         await nats.settled();
         const books = readFileSync(env.BOOKS, 'utf8').trim().split('\n');
         expect(books.filter((id) => id === 'f')).toEqual(['f']);
@@ -74,12 +74,12 @@ onServers('the order and the pace of a test', () => {
     it('the wait for a lost confirmation does not count toward the limits of the test', async () => {
       const test: SearchedTest = async ({ nats }) => {
         nats.arm({ fault: 'loseAck', nth: 1, staysOpen: true });
-        const jobs = await nats.stream(JOBS);
+        const stream = await nats.stream(JOBS);
         const [MISTAKE, CONSUMER] = ['awaits its confirmations', '{ "ack_wait": 600000000000 }'];
         const env = { MISTAKE, CONSUMER, BOOKS: `${nats.dir}/books` };
         await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
-        await jobs.publish(['a', 'b'].map((body) => ({ subject: 'jobs.a', body })));
-        const worker = jobs.consumer('worker');
+        await stream.publish(['a', 'b'].map((body) => ({ subject: 'jobs.a', body })));
+        const worker = stream.consumer('worker');
         await Promise.all([worker.drained(), nats.settled({ within: '30s' })]);
         expect(await worker.state()).toMatchObject({ acked: 2 });
       };
@@ -99,6 +99,37 @@ onServers('the order and the pace of a test', () => {
       expect(notTested.join()).toContain('a lost reply to a request that mistakes passes on');
     });
 
+    it.each(['', 'yes'])('a pass names a function that never returns: "%s"', async (HANGS) => {
+      const test: SearchedTest = async ({ nats }) => {
+        const stream = await nats.stream(JOBS);
+        const module = `${IN_FIXTURES.cwd}/shutdown.mjs`;
+        await nats.service({ module }, { ready: 'ready', env: { HANGS } });
+        await stream.publish(jobs(6));
+        await nats.settled();
+      };
+      const { notTested } = await searches.search(test, { only: ['sigterm'] });
+      expect(notTested.join().includes('its function never returned')).toBe(HANGS !== '');
+    });
+
+    it.each([
+      ['0', true],
+      ['10000', false],
+    ])('with pulls of %s ms, a pass says that no step-down ended one: %s', async (ms, isNamed) => {
+      const test: SearchedTest = async ({ nats }) => {
+        const stream = await nats.stream(JOBS);
+        await nats.service(['node', 'short-pulls.mjs'], { ...IN_FIXTURES, env: { WAIT_MS: ms } });
+        await stream.publish(jobs(6));
+        await nats.settled();
+      };
+      const { notTested } = await searches.search(test, {
+        only: ['consumerStepDown'],
+        natsOptions: { servers: 3 },
+      });
+      expect(notTested.includes('a step-down that ends a pull request on worker of JOBS')).toBe(
+        isNamed,
+      );
+    });
+
     it.each(['every', 'its own pauses'])(
       'the later messages of a test with %s overtake a redelivery',
       async (pace) => {
@@ -106,11 +137,11 @@ onServers('the order and the pace of a test', () => {
         const messages = ids.map((body) => ({ subject: 'jobs.a', body }));
         const test: SearchedTest = async ({ nats }) => {
           nats.arm({ fault: 'killBeforeAck', nth: 1, hold: 2 });
-          const jobs = await nats.stream(JOBS);
+          const stream = await nats.stream(JOBS);
           const env = { MISTAKE: 'counts again', BOOKS: `${nats.dir}/books` };
           await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
-          if (pace === 'every') await jobs.publish(messages, { every: '500ms' });
-          else for (const each of messages) await jobs.publish(each).then(() => sleep(500));
+          if (pace === 'every') await stream.publish(messages, { every: '500ms' });
+          else for (const each of messages) await stream.publish(each).then(() => sleep(500));
           await nats.settled();
           const books = readFileSync(env.BOOKS, 'utf8').trim().split('\n');
           expect(books.slice(0, ids.length)).toEqual(ids);

@@ -16,20 +16,26 @@ import {
 } from '../injection.js';
 
 const FOR_THE_STREAM = { withinMs: 30_000, everyMs: 300 };
+const FOR_THE_STATUS = { withinMs: 500, everyMs: 10 };
+const TRIES_MAX = 5;
+
+interface Move {
+  readonly before: string;
+  readonly after: string;
+  /** Of an idle consumer from which a service has pulled. */
+  readonly pull?: { readonly situation: string; readonly hasHit: boolean };
+}
 
 interface StepDown extends Observed {
-  readonly leaders: readonly { readonly before: string; readonly after: string }[];
+  readonly leaders: readonly Move[];
   /** Those of the idle consumers that had given a message, as `stepDownOf` words them. */
   readonly moved?: readonly string[];
 }
 
 /** @internal */
-export function stepDownStream(on: Injection): Promise<StepDown> {
-  return asHarness(
-    untilCreated(on).then(() =>
-      stepDown([on.stream(on.point.stream!)], on, () => Promise.resolve()),
-    ),
-  );
+export async function stepDownStream(on: Injection): Promise<StepDown> {
+  await asHarness(untilCreated(on));
+  return { leaders: [await asHarness(move(on.stream(on.point.stream!), on))], endedMs: Date.now() };
 }
 
 /** A service may create its stream at a message that is held back. */
@@ -51,8 +57,10 @@ export async function stepDownConsumers(on: Injection): Promise<StepDown> {
   const read = own.filter(({ name }) =>
     on.recovery.hasSeen({ stream: stream.name, consumer: name }),
   );
-  const moved = on.point.at === 'idle' ? read.map(({ name }) => stepDownOf(stream.name, name)) : [];
-  return { ...(await asHarness(stepDown(consumers, on, on.untilPulled))), moved };
+  const isIdle = on.point.at === 'idle';
+  const moved = isIdle ? read.map(({ name }) => stepDownOf(stream.name, name)) : [];
+  const moves = consumers.map((each) => (isIdle ? moveUnderPull : move)(each, on));
+  return { leaders: await asHarness(Promise.all(moves)), endedMs: Date.now(), moved };
 }
 
 export function stepDownOf(stream: string, consumer: string): string {
@@ -62,21 +70,39 @@ export function stepDownOf(stream: string, consumer: string): string {
 export function anotherLeads({ leaders, moved = [] }: StepDown): Proof {
   const moves = leaders.map(({ before, after }) => `from ${before} to ${after}`);
   if (leaders.length === 0) return missed('noEffect', 'the stream had no replicated consumer');
-  return leaders.some(({ before, after }) => before === after)
-    ? missed('noEffect', 'the same server led again')
-    : { ...proved(`the lead went ${listed([...new Set(moves)])}`), tested: moved };
+  if (leaders.some(({ before, after }) => before === after))
+    return missed('noEffect', 'the same server led again');
+  const pulls = (hasHit: boolean): string[] =>
+    leaders.flatMap(({ pull }) => (pull?.hasHit === hasHit ? pull.situation : []));
+  const text = `the lead went ${listed([...new Set(moves)])}`;
+  return { ...proved(text, pulls(false)), tested: [...moved, ...pulls(true)] };
 }
 
-async function stepDown(
-  all: readonly (Stream | Consumer)[],
-  on: Injection,
-  untilDue: (name: string) => Promise<void>,
-): Promise<StepDown> {
-  const leaders = all.map(async (each) => {
-    const before = await each.leader();
-    await untilDue(each.name);
-    await on.servers.stepDown(each);
-    return { before, after: await each.leader() };
-  });
-  return { leaders: await Promise.all(leaders), endedMs: Date.now() };
+async function move(of: Stream | Consumer, on: Injection): Promise<Move> {
+  const before = await of.leader();
+  await on.servers.stepDown(of);
+  return { before, after: await of.leader() };
+}
+
+/** A short pull can expire before the step-down takes effect, so only the status that it gets shows a hit. */
+async function moveUnderPull(consumer: Consumer, on: Injection): Promise<Move> {
+  const { stream, name } = consumer;
+  const sinceMs = Date.now();
+  const readers = on.services.filter(({ proxies }) => proxies.observer.hasPulled(stream, name));
+  const isHit = (): boolean =>
+    readers.some(({ proxies }) =>
+      proxies.observer.process.hasMetLeaderChange(`${stream}.${name}`, sinceMs),
+    );
+  for (let tries = 1; ; tries++) {
+    const isPulled = await on.untilPulled(name);
+    const moved = await move(consumer, on);
+    if (readers.length === 0) return moved;
+    const hasHit = await poll(FOR_THE_STATUS, isHit);
+    if (hasHit || !isPulled || tries === TRIES_MAX || on.parts.signal.aborted)
+      return { ...moved, pull: { situation: pullOn(stream, name), hasHit } };
+  }
+}
+
+function pullOn(stream: string, consumer: string): string {
+  return `a step-down that ends a pull request on ${plain(consumer)} of ${plain(stream)}`;
 }
