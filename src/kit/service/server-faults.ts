@@ -130,13 +130,18 @@ export class ServerFaults {
     }
   }
 
+  /** Whether a restarted server comes back as another version. */
+  get upgrades(): boolean {
+    return this.#bed.upgradeTo !== undefined;
+  }
+
   /** Stops a server as a lame duck. With a second binary, `start` then runs that one. */
   async stopForRestart(name: string): Promise<void> {
     const server = this.#running(await this.#find(name));
     await this.inject(
-      this.#bed.upgradeTo === undefined
-        ? { stop: server, lameDuck: true }
-        : { upgrade: server, restartAfter: UNTIL_STARTED },
+      this.upgrades
+        ? { upgrade: server, restartAfter: UNTIL_STARTED }
+        : { stop: server, lameDuck: true },
     );
   }
 

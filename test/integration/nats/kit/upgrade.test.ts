@@ -5,6 +5,7 @@ import { connect } from 'nats';
 import { describe, it, onTestFinished } from 'vitest';
 import { searchFaults, withNats } from '../../../../src/kit/service/any-runner.js';
 import type { NatsFixture } from '../../../../src/kit/service/nats-fixture.js';
+import { ON_THE_NEW_VERSION } from '../../../../src/kit/service/search/effects/upgrade.js';
 import type { ServerFaultText } from '../../../../src/kit/service/server-fault-text.js';
 import { expect, test } from '../../../../src/kit/vitest/index.js';
 import { findServer } from '../../../../src/nats/servers/binary.js';
@@ -51,16 +52,39 @@ onServers('a service test through an upgrade', () => {
     });
 
     it('a search upgrades in its rolling restart, and says so', async () => {
-      const { lines } = await searchFaults(
+      const { lines, notTested } = await searchFaults(
         async ({ nats }) => {
           const stream = await nats.stream(JOBS);
           await startWorker(nats);
-          await stream.publish(jobs(8));
+          await stream.publish(jobs(10));
           await nats.settled();
         },
         { natsOptions: { ...natsOptions, servers: 3 }, only: ['rollingRestart'] },
       );
       expect(lines.at(-2)).toMatch(/^on nats-server 2\.14\.1, upgraded to 2\.\d+\.\d+$/);
+      expect(notTested).toContain(ON_THE_NEW_VERSION);
+      expect(notTested.join()).not.toContain('upgraded');
+    });
+
+    it('a search finds a service that drops its work between two upgrades', async () => {
+      const outDir = mkdtempSync(join(tmpdir(), 'lockstep-'));
+      onTestFinished(() => rmSync(outDir, { recursive: true }));
+      const search = searchFaults(
+        async ({ nats }) => {
+          const stream = await nats.stream(JOBS);
+          const worker = await startWorker(nats, { MODE: 'needs one version' });
+          await stream.publish(jobs(10));
+          await nats.settled();
+          expect(new Set(doneBy(worker)).size, 'jobs done').toBe(10);
+        },
+        {
+          natsOptions: { ...natsOptions, servers: 3 },
+          only: ['rollingRestart'],
+          repeats: 0,
+          outDir,
+        },
+      );
+      await expect(search).rejects.toThrow(/failed at rollingRestart[^]*jobs done/);
     });
   });
 

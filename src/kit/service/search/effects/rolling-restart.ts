@@ -1,4 +1,5 @@
 /** Restarts one server after the other. While its server is away, a service has to move and to work. */
+import { pushAll } from '../../../../base/collections.js';
 import { beyondLimit } from '../../../../base/duration-text.js';
 import { LockstepError } from '../../../../base/errors.js';
 import { counted, listed } from '../../../../base/text.js';
@@ -21,6 +22,7 @@ import {
   type Proof,
 } from '../injection.js';
 import { Absences } from './absence.js';
+import { situationsOfUpgrade, workOnMixedVersions, type MixedWork } from './upgrade.js';
 
 export const AFTER_NOTICE = 'a message after a lame-duck notice';
 
@@ -52,6 +54,8 @@ interface RollingRestart extends Observed {
   readonly single: ReadonlySet<string>;
   /** The services that received a message between a lame-duck notice and the end of that server. */
   readonly metNotice: ReadonlySet<string>;
+  /** After each upgrade but the last, whether a service has worked. */
+  readonly mixed: readonly MixedWork[];
 }
 
 /**
@@ -70,6 +74,8 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
   ];
   const moves: Service[] = [];
   const [warned, metNotice, untimed] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const mixed: MixedWork[] = [];
+  let restarted = 0;
   using absences = new Absences(services);
   for (const server of inTurn(on)) {
     const hit = services.filter(({ proxies }) => proxies.connected.includes(server));
@@ -104,6 +110,8 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     }
     await asHarness(servers.start(server).then(() => servers.untilHealthy()));
     for (const service of moves) requirePresence(service, { server, absences }, on);
+    if (servers.upgrades && ++restarted < parts.servers.length)
+      pushAll(mixed, await workOnMixedVersions(restarted, on));
   }
   return {
     endedMs: Date.now(),
@@ -117,6 +125,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     untimed,
     single,
     metNotice,
+    mixed,
   };
 }
 
@@ -187,7 +196,8 @@ async function sendAfterNotice(
 }
 
 /** @internal */
-export function workedElsewhere(seen: RollingRestart, { point, options }: Injection): Proof {
+export function workedElsewhere(seen: RollingRestart, on: Injection): Proof {
+  const { point, options } = on;
   const { left, moved, movedAgain, worked, partly, single, metNotice } = seen;
   if (left.size === 0) return missed('noEffect', 'no service was connected');
   const stayed = [...left].filter((name) => !moved.has(name));
@@ -197,6 +207,7 @@ export function workedElsewhere(seen: RollingRestart, { point, options }: Inject
     metNotice.size === 0
       ? [AFTER_NOTICE]
       : [...moved].filter((name) => !metNotice.has(name)).map(noticeTo);
+  const upgrade = situationsOfUpgrade(seen.mixed, on);
   const notTested = [
     ...(stayed.length === 0 ? [] : [`a move to another server by ${listed(stayed)} (one URL)`]),
     ...Array.from(partly, (name) => `a connection of ${name} that did not move to another server`),
@@ -204,11 +215,13 @@ export function workedElsewhere(seen: RollingRestart, { point, options }: Inject
     ...idle.map((name) => workOf(name) + why),
     ...[...moved].filter((name) => !movedAgain.has(name)).map(secondMoveOf),
     ...(point.amidMessages === true ? unmet : []),
+    ...upgrade.notTested,
   ];
   const tested = [
     ...[...worked].map(workOf),
     ...[...movedAgain].map(secondMoveOf),
     ...[...metNotice].map(noticeTo),
+    ...upgrade.tested,
   ];
   const least = moved.size > 0 ? 'it moved to another server' : 'it lost its server';
   return {
