@@ -1,6 +1,6 @@
 /**
  * Between two upgrades a majority can do all the work, and the next upgrade repairs a follower that has done none.
- * So each follower has to show on its own monitoring port that it gets as far as its leader was.
+ * So each follower has to show on its own monitoring port that it keeps up, and its leader has to hear of that.
  */
 import { defined } from '../base/collections.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
@@ -17,6 +17,8 @@ import { stateOf } from './workloads/consumer-replicas.js';
 
 /** A leader that has not moved for this long may have nothing to send. */
 const AT_REST_MS = 5_000;
+/** So many acknowledgements may be on their way to a follower. */
+const UNDER_WAY = 20;
 
 interface Setting {
   readonly inventory: Pick<Inventory, 'infosOf' | 'hasFollowerStates'>;
@@ -26,14 +28,62 @@ interface Setting {
   readonly everyMs?: number;
 }
 
-interface Look {
-  readonly atMs: number;
-  readonly ofLeader: number;
-  /** By server. */
-  readonly ofFollowers: ReadonlyMap<string, number>;
+interface Replica {
+  /** The last sequence of a stream, or the number of a consumer's last delivery. */
+  readonly position: number;
+  readonly unacknowledged: number;
 }
 
-/** A follower that stands still while its leader goes on is recorded as a stall, and any other lag as not tested. */
+interface Follower extends Replica {
+  /** Both are what its leader says. */
+  readonly isCurrent: boolean;
+  readonly lag: number;
+}
+
+interface Look {
+  readonly atMs: number;
+  readonly leader: Replica;
+  /** By server. */
+  readonly followers: ReadonlyMap<string, Follower>;
+}
+
+/** A follower and its leader at one look. */
+type Pair = readonly [Follower, Replica];
+
+interface Duty {
+  readonly isMet: (now: Pair, first: Pair) => boolean;
+  /** After the time of a stall: false, if slowness or a lack of work can explain it. */
+  readonly isFailed: (now: Follower, first: Follower) => boolean;
+  readonly failure: string;
+}
+
+const DUTIES: readonly Duty[] = [
+  {
+    isMet: ([now], [, leader]) => now.position >= leader.position,
+    isFailed: (now, first) => now.position === first.position,
+    failure: 'stood still',
+  },
+  {
+    // Else it is no part of a majority.
+    isMet: ([now], [first]) => now.isCurrent || now.lag < first.lag,
+    isFailed: (now, first) => now.position > first.position,
+    failure: 'was not heard',
+  },
+  {
+    // A leader drops a message that is removed or used up, and does not tell its followers.
+    isMet: ([now, leader], [first]) =>
+      now.unacknowledged <= leader.unacknowledged + UNDER_WAY ||
+      (now.position - first.position >= UNDER_WAY && !keepsMost(now, first)),
+    isFailed: (now, first) => now.position - first.position >= UNDER_WAY,
+    failure: 'took no acknowledgements',
+  },
+];
+
+function keepsMost(now: Replica, first: Replica): boolean {
+  return 2 * (now.unacknowledged - first.unacknowledged) > now.position - first.position;
+}
+
+/** A follower that fails a duty while its leader goes on is recorded as a stall, and any other lag as not tested. */
 export async function untilFollowing(
   groups: readonly ReplicaGroup[],
   setting: Setting,
@@ -56,57 +106,73 @@ async function follow(
   { inventory, limits, disturbances, everyMs = POLL_MS }: Setting,
   signal: AbortSignal,
 ): Promise<Obstacle | 'followed' | 'unknown'> {
-  const limitMs = stallLimitOf(group.stream, limits);
   const first = await lookAt(group, inventory);
   if (first === null) return 'unknown';
+  let open = DUTIES.flatMap((duty) =>
+    Array.from(first.followers, ([server, start]) => ({ duty, server, start })),
+  );
   let [latest, movedMs] = [first, first.atMs];
   for (;;) {
-    const { atMs, ofLeader, ofFollowers } = latest;
-    const behind = [...ofFollowers].filter(([, position]) => position < first.ofLeader);
-    if (behind.length === 0) return 'followed';
+    const { atMs, leader, followers } = latest;
+    if (open.some(({ server }) => !followers.has(server))) return 'unknown';
+    open = open.filter(
+      ({ duty, server, start }) =>
+        !duty.isMet([followers.get(server)!, leader], [start, first.leader]),
+    );
+    if (open.length === 0) return 'followed';
     if (disturbances.isStruck(first.atMs, atMs) || atMs - movedMs > AT_REST_MS) return 'unknown';
-    if (movedMs - first.atMs > limitMs) {
-      const still = behind.flatMap(([server, position]) =>
-        position === first.ofFollowers.get(server) ? server : [],
+    if (movedMs - first.atMs > stallLimitOf(group.stream, limits)) {
+      const failed = open.filter(({ duty, server, start }) =>
+        duty.isFailed(followers.get(server)!, start),
       );
-      return still.length === 0 ? 'unknown' : stallOf(group, still, movedMs - first.atMs);
+      return stallOf(group, failed, movedMs - first.atMs) ?? 'unknown';
     }
     const next = (await passes(everyMs, signal)) ? await lookAt(group, inventory) : null;
     if (next === null) return 'unknown';
-    if (next.ofLeader > ofLeader) movedMs = next.atMs;
+    if (next.leader.position > leader.position) movedMs = next.atMs;
     latest = next;
   }
 }
 
 /** Null: it has no leader, or a server gives no answer. */
 async function lookAt(
-  { stream, consumer, servers }: ReplicaGroup,
+  { stream, consumer, placement }: ReplicaGroup,
   inventory: Setting['inventory'],
 ): Promise<Look | null> {
-  const [leader, ...followers] = await servers();
+  const { leader, followers } = await placement();
   const infos = await inventory.infosOf(stream.name, consumer).catch(() => null);
-  if (leader === undefined || infos === null) return null;
-  const positionOf = (server: string): number => {
+  if (leader === null || infos === null) return null;
+  const replicaOn = (server: string): Replica => {
     const info: Json = infos.get(server) ?? {};
-    return consumer === null
-      ? numberOf(objectOf(info['state'])['last_seq'])
-      : stateOf(info).lastDeliverySeq;
+    const { lastDeliverySeq, unacknowledged } = stateOf(info);
+    const lastSeq = numberOf(objectOf(info['state'])['last_seq']);
+    return { position: consumer === null ? lastSeq : lastDeliverySeq, unacknowledged };
   };
   return {
     atMs: Date.now(),
-    ofLeader: positionOf(leader),
-    ofFollowers: new Map(followers.map((server) => [server, positionOf(server)])),
+    leader: replicaOn(leader),
+    followers: new Map(
+      followers.map((each) => [each.server, { ...each, ...replicaOn(each.server) }]),
+    ),
   };
 }
 
-function stallOf({ consumer }: ReplicaGroup, servers: readonly string[], ms: number): Obstacle {
-  const what = consumer === null ? 'it' : `its consumer ${consumer}`;
+/** It tells of the first duty that has failed. Null: none has. */
+function stallOf(
+  { consumer }: ReplicaGroup,
+  failed: readonly { readonly duty: Duty; readonly server: string }[],
+  ms: number,
+): Obstacle | null {
+  const first = failed[0]?.duty;
+  if (first === undefined) return null;
+  const servers = failed.flatMap(({ duty, server }) => (duty === first ? server : []));
+  const what = consumer === null ? 'its follower' : `the follower of its consumer ${consumer}`;
   return {
     symptom: 'behind',
     amount: servers.length,
     parts: ['followers'],
     isFinal: true,
     ...defined({ consumer: consumer ?? undefined }),
-    text: `for ${duration(ms)} between two upgrades ${what} stood still on ${listed(servers)}, while its leader went on`,
+    text: `for ${duration(ms)} between two upgrades ${what} on ${listed(servers)} ${first.failure}, while the leader went on`,
   };
 }

@@ -101,8 +101,9 @@ export class MixedLeaders {
 
 /** Null: it has no leader, or gives no answer. */
 async function membersOf(group: Group, upgraded: readonly string[]): Promise<Members | null> {
-  const servers = await group.servers();
-  if (servers.length === 0) return null;
+  const { leader, followers } = await group.placement();
+  if (leader === null) return null;
+  const servers = [leader, ...followers.map(({ server }) => server)];
   const old = servers.filter((server) => !upgraded.includes(server)).length;
-  return { isLeaderNew: upgraded.includes(servers[0]!), old, fresh: servers.length - old };
+  return { isLeaderNew: upgraded.includes(leader), old, fresh: servers.length - old };
 }

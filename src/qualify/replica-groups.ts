@@ -1,7 +1,7 @@
 /** The replicas of each replicated stream, and of each of its consumers. */
 import type { Json } from '../base/json.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { placementOf } from '../nats/jetstream/descriptions.js';
+import { placementOf, type Placement } from '../nats/jetstream/descriptions.js';
 import { replicasOf } from './config.js';
 import type { TestedStream } from './stream.js';
 
@@ -9,8 +9,8 @@ export interface ReplicaGroup {
   readonly stream: TestedStream;
   /** Null: those of the stream itself. */
   readonly consumer: string | null;
-  /** The leader comes first. Empty: it has none, or gives no answer. */
-  readonly servers: () => Promise<string[]>;
+  /** As its leader sees it. Without an answer, it has none. */
+  readonly placement: () => Promise<Placement>;
   readonly stepDown: () => Promise<void>;
 }
 
@@ -20,19 +20,18 @@ export function groupsOf(streams: readonly TestedStream[], admin: JetStreamAdmin
     {
       stream,
       consumer: null,
-      servers: () => serversIn(admin.streamInfo(stream.name)),
+      placement: () => placementIn(admin.streamInfo(stream.name)),
       stepDown: () => admin.stepDown(stream.name, null),
     },
     ...stream.consumers.map(({ name }) => ({
       stream,
       consumer: name,
-      servers: () => serversIn(admin.consumerInfo(stream.name, name)),
+      placement: () => placementIn(admin.consumerInfo(stream.name, name)),
       stepDown: () => admin.stepDownConsumer(stream.name, name),
     })),
   ]);
 }
 
-async function serversIn(info: Promise<Json>): Promise<string[]> {
-  const { leader, followers } = placementOf(await info.catch(() => ({})));
-  return leader === null ? [] : [leader, ...followers.map(({ server }) => server)];
+async function placementIn(info: Promise<Json>): Promise<Placement> {
+  return placementOf(await info.catch(() => ({})));
 }

@@ -128,7 +128,7 @@ export class TestedStream {
   hasLeftovers = false;
   /** Topics for the line `not tested:` that only the run itself knows. */
   readonly untested: string[] = [];
-  /** The requests that kept failing between two upgrades, and the followers that stood still. */
+  /** The requests that kept failing between two upgrades, and the followers that did not keep up. */
   readonly mixedStalls: Obstacle[] = [];
   /** What its workers keep through the faults, until its first reading. */
   backlog: Backlog | null = null;

@@ -8,6 +8,15 @@ import { MIXED_WORK } from '../../../src/qualify/untested.js';
 /** Where a replica is after some seconds. Null: its server gives no answer. */
 type Course = (seconds: number) => number | null;
 
+interface Options {
+  readonly consumer?: string | null;
+  readonly struckAfterMs?: number;
+  readonly hasFollowerStates?: boolean;
+  /** Both are those of the last follower. */
+  readonly lag?: Course;
+  readonly pending?: Course;
+}
+
 const steady: Course = (seconds) => 1_000 + 100 * seconds;
 const still: Course = () => 900;
 
@@ -16,23 +25,33 @@ afterEach(() => void vi.useRealTimers());
 
 async function outcomeOf(
   courses: readonly Course[],
-  { consumer = null as string | null, struckAfterMs = Infinity, hasFollowerStates = true } = {},
+  { consumer = null, struckAfterMs = Infinity, hasFollowerStates = true, ...last }: Options = {},
 ): Promise<string[]> {
   const fromMs = Date.now();
   const stream = { name: 'S', origin: null, untested: [], mixedStalls: [] as Obstacle[] };
+  const seconds = (): number => (Date.now() - fromMs) / 1_000;
   const names = courses.map((_, at) => `n${at + 1}`);
   const infosOf = (): Promise<Map<string, Json>> => {
     vi.setSystemTime(Date.now() + 2_000);
-    const positions = courses.map((course) => course((Date.now() - fromMs) / 1_000));
+    const positions = courses.map((course) => course(seconds()));
     if (positions.includes(null)) return Promise.reject(new Error('no answer'));
-    const infoOf = (seq: number | null): Json =>
-      consumer === null ? { state: { last_seq: seq } } : { delivered: { consumer_seq: seq } };
-    return Promise.resolve(new Map(positions.map((seq, at) => [names[at]!, infoOf(seq)])));
+    const infoOf = (seq: number | null, at: number): Json => {
+      const pending = at === names.length - 1 ? last.pending?.(seconds()) : 0;
+      const ofConsumer = { delivered: { consumer_seq: seq }, num_ack_pending: pending };
+      return consumer === null ? { state: { last_seq: seq } } : ofConsumer;
+    };
+    return Promise.resolve(new Map(positions.map((seq, at) => [names[at]!, infoOf(seq, at)])));
   };
   const group = {
     stream: stream as unknown as TestedStream,
     consumer,
-    servers: () => Promise.resolve(names),
+    placement: () => {
+      const followers = names.slice(1).map((server) => {
+        const lag = (server === names.at(-1) && last.lag?.(seconds())) || 0;
+        return { server, lag, isCurrent: lag === 0, isOffline: false };
+      });
+      return Promise.resolve({ leader: names[0]!, followers });
+    },
     stepDown: () => Promise.resolve(),
   };
   const setting = {
@@ -55,12 +74,23 @@ describe('a follower between two upgrades', () => {
   });
 
   it.each([
-    [null, 'it'],
-    ['books', 'its consumer books'],
+    [null, 'its follower'],
+    ['books', 'the follower of its consumer books'],
   ])('is behind if it stands still (consumer: %s)', async (consumer, what) => {
     expect(await outcomeOf([steady, steady, still], { consumer })).toEqual([
-      `for 42 s between two upgrades ${what} stood still on n3, while its leader went on`,
+      `for 42 s between two upgrades ${what} on n3 stood still, while the leader went on`,
     ]);
+  });
+
+  it.each<[Options, string[]]>([
+    [{ lag: steady }, ['n3 was not heard']],
+    [{ lag: (seconds) => (seconds < 20 ? 9 : 8) }, []],
+    [{ consumer: 'books', pending: steady }, ['n3 took no acknowledgements']],
+    [{ consumer: 'books', pending: (seconds) => 500 + 10 * seconds }, []],
+  ])('that keeps up, with %j, gives %j', async (options, texts) => {
+    expect(await outcomeOf([steady, steady, steady], options)).toEqual(
+      texts.map((text) => expect.stringContaining(text)),
+    );
   });
 
   it.each<[string, Course, Course]>([
