@@ -54,10 +54,10 @@ export async function fillBlocks(
       if (!isStored) stream.untested.push(CALM_WORK);
       if (!isStored && ++failures === FAILURES_MAX) break;
     }
-    const subjects = stream.ledger.messages.slice(earlier).map(({ subject }) => subject);
-    const full = subjects.length === 0 ? 0 : blocksOf(name);
-    const perBlock = Math.ceil(subjects.length / full);
-    if (full > 0) stream.filling = { size, subjects, perBlock, family: [stream, ...mirrors] };
+    const sent = stream.ledger.messages.slice(earlier);
+    const full = sent.length === 0 ? 0 : blocksOf(name);
+    const perBlock = Math.ceil(sent.length / full);
+    if (full > 0) stream.filling = { size, sent, perBlock, family: [stream, ...mirrors] };
   }
 }
 

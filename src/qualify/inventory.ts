@@ -1,6 +1,7 @@
 /** The streams and consumers that each server has, from its monitoring port. */
+import { maxOf } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
-import { listOf, objectOf, textOf, type Json } from '../base/json.js';
+import { listOf, numberOf, objectOf, textOf, type Json } from '../base/json.js';
 import { streamsIn } from '../nats/servers/monitor.js';
 import type { NatsServer } from '../nats/servers/server.js';
 import { isAtLeast } from '../nats/version.js';
@@ -42,6 +43,14 @@ export class Inventory {
       return found === undefined ? [] : [[server, found] as const];
     });
     return new Map(infos);
+  }
+
+  /** The largest share of its limit for files that a server uses. Errors: timeout. */
+  async storageShare(): Promise<number> {
+    const shares = (await this.#pages()).map(
+      ([, { storage, config }]) => numberOf(storage) / numberOf(objectOf(config)['max_storage']),
+    );
+    return maxOf(shares);
   }
 
   /** Many checks share one look. */

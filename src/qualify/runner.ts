@@ -199,6 +199,7 @@ export class Runner {
     const judging = {
       ...clients,
       monitor,
+      inventory,
       disturbances,
       entrances,
       stallAtMostMs: plan.stallAtMostMs,

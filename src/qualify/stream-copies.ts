@@ -12,6 +12,7 @@ import { hasSources, isInMemory, isQueue } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Entrances } from './entrances.js';
 import { excessIn, oversized } from './excess.js';
+import type { Inventory } from './inventory.js';
 import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
 import { Lookups } from './lookups.js';
@@ -43,6 +44,7 @@ export interface JudgeOptions extends RecoveryOptions {
   readonly access: JetStreamAccess;
   readonly disturbances: Disturbances;
   readonly entrances: Entrances;
+  readonly inventory: Inventory;
   /** Called with each verdict, which a later reading may replace. */
   readonly onJudged: (result: StreamResult) => void;
 }

@@ -205,7 +205,7 @@ export class StreamJudge {
     if (!this.#isOpen) return;
     if (nth === SERIES_READING) await this.#probeConsumers(mirrors);
     if (this.#takesLoad) {
-      if (nth === SERIES_READING) await refill(this.stream);
+      if (nth === SERIES_READING) await refill(this.stream, this.#options);
       const isTaken = this.#passed(
         await (nth === SERIES_READING ? this.#series() : this.#recovery.sample()),
       );

@@ -127,7 +127,7 @@ const REMARKS = new Map([
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [OUTAGES.none, ' (add a kill without restartAfter)'],
   [SEVERAL_BLOCKS, ' (set fillBlocks)'],
-  [CHANGED_BLOCKS, ' (a limit or a failed publish has prevented them)'],
+  [CHANGED_BLOCKS, ' (a limit, compression, a removal or a failed publish has prevented some)'],
   [OUTAGES.leader, ' (only followers stayed away for long enough)'],
   [
     OUTAGES.failing,

@@ -180,6 +180,7 @@ onServers('the readings of a stream', () => {
     const streams = [
       { config: { name: 'KEYS', subjects: ['keys.>'], max_msgs_per_subject: 2 } },
       { config: { name: 'FULL', max_msgs: 9_000, discard: 'new' } },
+      { config: { name: 'GONE', subjects: ['gone.>'], max_msgs_per_subject: 1, max_msgs: 20 } },
     ];
     const tails = vi.spyOn(StreamWatch.prototype, 'tail');
     const fills = vi.spyOn(Publisher.prototype, 'fill');
@@ -206,7 +207,7 @@ onServers('the readings of a stream', () => {
     expect(first.at(-1)).toBeLessThan(first[0]! / 2);
     expect(sizes.has('3.blk')).toBe(true);
     const named = [...untested].filter(([, topics]) => topics.includes(CHANGED_BLOCKS));
-    expect(named.map(([name]) => name)).toEqual(['FULL']);
+    expect(named.map(([name]) => name)).toEqual(['FULL', 'GONE']);
   });
 
   it('count what they had found when a run ends early', async () => {

@@ -9,7 +9,7 @@ import type { Comparison } from '../../../../src/qualify/report/compare.js';
 import type { StreamsSweepSummary } from '../../../../src/qualify/report/sweep.js';
 import type { StreamsSummary } from '../../../../src/qualify/run.js';
 import { untestedLines } from '../../../../src/report/untested.js';
-import { MIXED_WORK } from '../../../../src/qualify/untested.js';
+import { CHANGED_BLOCKS, MIXED_WORK } from '../../../../src/qualify/untested.js';
 import { lockstep, type Ended } from '../../../support/cli.js';
 import { blockOf, shapeOf } from '../../../support/docs/blocks.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -281,6 +281,13 @@ onServers('streams on servers', () => {
   it.concurrent('a run that its time limit ends does not pass', async () => {
     const { code } = await run(scenarioOf({ duration: '1m' }), '--time-limit', '1s');
     expect(code).toBe(2);
+  });
+
+  it.concurrent('a run fills no further block beyond the limit of its servers', async () => {
+    const config = fileOf('jetstream { max_file_store: 14MB }');
+    const { code, json } = await run(scenarioOf({ fillBlocks: 1 }), '--config', config);
+    expect((json as StreamsSummary).notTestedByStream['S']).toContain(CHANGED_BLOCKS);
+    expect(code).toBe(0);
   });
 
   it.concurrent('a run fills blocks, names what it did not test, and writes the report of its events', async () => {
