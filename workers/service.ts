@@ -52,4 +52,13 @@ const reportUnfinished = (): void => {
   if (stopping.signal.aborted) parentPort!.postMessage(UNFINISHED);
 };
 process.once('beforeExit', reportUnfinished);
-void Promise.resolve(returned).finally(() => process.off('beforeExit', reportUnfinished));
+void Promise.resolve(returned)
+  .catch((error: unknown) => {
+    // That is how a call that was given the signal ends.
+    const isAbort = error instanceof Error && error.name === 'AbortError';
+    if (isAbort && stopping.signal.aborted) return;
+    // The service may have a listener that only logs unhandled rejections.
+    process.exitCode = 1;
+    throw error;
+  })
+  .finally(() => process.off('beforeExit', reportUnfinished));

@@ -99,17 +99,30 @@ onServers('the order and the pace of a test', () => {
       expect(notTested.join()).toContain('a lost reply to a request that mistakes passes on');
     });
 
-    it.each(['', 'yes'])('a pass names a function that never returns: "%s"', async (HANGS) => {
-      const test: SearchedTest = async ({ nats }) => {
-        const stream = await nats.stream(JOBS);
+    it.each(['at once', 'with an AbortError', 'never'])(
+      'a function that ends %s passes',
+      async (ENDS) => {
+        const test: SearchedTest = async ({ nats }) => {
+          const stream = await nats.stream(JOBS);
+          const module = `${IN_FIXTURES.cwd}/shutdown.mjs`;
+          await nats.service({ module }, { ready: 'ready', env: { ENDS } });
+          await stream.publish(jobs(6));
+          await nats.settled();
+        };
+        const { verdict, notTested } = await searches.search(test, { only: ['sigterm'] });
+        expect(verdict).toBe('ok');
+        expect(notTested.join().includes('its function never returned')).toBe(ENDS === 'never');
+      },
+    );
+
+    it('a function that rejects in its shutdown has failed, even if it only logs that', () =>
+      withNats(async ({ nats }) => {
+        await nats.stream(JOBS);
         const module = `${IN_FIXTURES.cwd}/shutdown.mjs`;
-        await nats.service({ module }, { ready: 'ready', env: { HANGS } });
-        await stream.publish(jobs(6));
-        await nats.settled();
-      };
-      const { notTested } = await searches.search(test, { only: ['sigterm'] });
-      expect(notTested.join().includes('its function never returned')).toBe(HANGS !== '');
-    });
+        const env = { ENDS: 'with a logged error' };
+        const service = await nats.service({ module }, { ready: 'ready', env });
+        await expect(service.stop()).rejects.toThrow('ended with code 1 during its shutdown');
+      }, searches.onOneServer()));
 
     it.each([
       ['0', true],
