@@ -155,8 +155,18 @@ export class Recovery {
     return this.#telling().some(
       (source) =>
         services.includes(source.service) &&
+        !this.#isEcho(source, services) &&
         this.#signsOf(source).some(({ fromMs }) => fromMs >= sinceMs),
     );
+  }
+
+  /** The mere arrival of a heartbeat, or of what these instances publish themselves, is no work. */
+  #isEcho(source: Source, services: readonly string[]): boolean {
+    if (source.isOutput || this.#finishing.has(source.key)) return false;
+    const name = withoutIds(source.last.subject);
+    const isOwn = (each: Source): boolean =>
+      each.isOutput && each.name === name && services.includes(each.service);
+    return this.#watched.isHeartbeat(source) || [...this.#sources.values()].some(isOwn);
   }
 
   #addConfirmation({ stream, seq, ...step }: TimedStep): void {

@@ -144,12 +144,12 @@ async function worksWithout(
     services,
     isMet: () => on.recovery.hasWorked(names, ms),
   });
-  if (on.options.recoverWithin === undefined) return awaitWork(workSince(sinceMs), on);
   const onDelay = (ms: number): void =>
     requireRecovery(ms, `new messages waited for ${service.name} while ${server} was away`, on);
-  if (!(await awaitWork({ ...workSince(sinceMs), onDelay }, on))) return false;
+  const timing = on.options.recoverWithin === undefined ? {} : { onDelay };
+  if (!(await awaitWork({ ...workSince(sinceMs), ...timing }, on))) return false;
   // A pull request from before its pause can have brought that message.
-  await awaitWork({ ...workSince(Date.now()), onDelay }, on);
+  await awaitWork({ ...workSince(Date.now()), ...timing }, on);
   return true;
 }
 

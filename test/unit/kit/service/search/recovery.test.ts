@@ -172,3 +172,13 @@ it('sees work after any number of steps', () => {
   const early = Array<TimedStep>(110_000).fill(handled(0, 10)[0]!);
   expect(watch(handled(0, 10), [...early, ...handled(1_100, 1_200)]).recoveryMs).toBe(200);
 });
+
+it.each<[string, TimedStep[], Partial<Watched>, boolean]>([
+  ['of another', [], {}, true],
+  ['of its own', published('status.a', 5), {}, false],
+  ['that is a heartbeat', [], { isHeartbeat: () => true }, false],
+])('the arrival of a message %s may count as work', (_, before, rules, isWork) => {
+  const [step] = published('status.a', 1_100);
+  const after = [{ ...step!, kind: 'message' as const, subscription: 'status.>' }];
+  expect(watch([...before, ...handled(0, 10)], after, rules).hasWorked(['shop'], 0.5)).toBe(isWork);
+});
