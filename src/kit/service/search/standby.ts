@@ -19,14 +19,9 @@ export function standbyAmong(names: readonly string[], steps: readonly TimedStep
   return names.findIndex((name) => [finishing, ...kinds].some((work) => lacks(name, work))) + 1;
 }
 
-/** Whether several instances write one key of a bucket, as they would for a lease. */
-export function shareAKey(steps: readonly TimedStep[]): boolean {
-  const writes = steps.filter(
-    ({ kind, subject }) => kind === 'publish' && subject.startsWith('$KV.'),
-  );
-  return [...groupBy(writes, ({ subject }) => subject).values()].some((own) =>
-    own.some(({ service }) => service !== own[0]!.service),
-  );
+/** Whether an instance writes a key of a bucket, as it would for a lease. */
+export function writesAKey(steps: readonly TimedStep[]): boolean {
+  return steps.some(({ kind, subject }) => kind === 'publish' && subject.startsWith('$KV.'));
 }
 
 /** Returns whether several instances have had the kind of work of a step. */

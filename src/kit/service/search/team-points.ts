@@ -7,7 +7,7 @@ import type { FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutsideHandlers } from './faults.js';
 import type { Goal, Point } from './goal.js';
 import { inputAt } from './holds.js';
-import { shareAKey, sharedWorkRule } from './standby.js';
+import { sharedWorkRule, writesAKey } from './standby.js';
 
 const STANDBYS_MAX = 3;
 
@@ -64,7 +64,7 @@ export function standbyGoals(
 export function standbysOf({ hasSiblings, standby = 0, steps }: KnownService): number[] {
   if (hasSiblings) return [];
   if (standby > 0) return [standby];
-  if (steps.some(({ handling }) => handling !== undefined) && !shareAKey(steps)) return [];
+  if (steps.some(({ handling }) => handling !== undefined) && !writesAKey(steps)) return [];
   // One that begins when the first is done, as to rebuild a view, gets no later work.
   const last = steps.findLastIndex(({ service }) => service === steps[0]!.service);
   const { size } = new Set(steps.slice(0, last + 1).map(({ service }) => service));
