@@ -370,7 +370,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     happens:
       "The leaders of a stream's consumers step down, after a delivery of each and while each reader is idle, also once each has had a message.",
     shows:
-      'Other servers led. A pass names a consumer that did not step down while idle after its first message. An idle pull consumer steps down up to five times, until a pull request ends with "409 Leadership Change", and a pass says if none did.',
+      'Other servers led. A pass names a consumer that did not step down while idle after its first message. An idle pull consumer steps down up to five times (once, with `recoverWithin` and several consumers), until a pull request ends with "409 Leadership Change", and a pass says if none did.',
     finds: 'It stops consuming, as after "409 Leadership Change".',
   }),
   dependencyOutage: row({

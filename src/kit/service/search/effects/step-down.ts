@@ -10,6 +10,7 @@ import {
   asHarness,
   missed,
   proved,
+  UNTIMED_MS_MAX,
   type Injection,
   type Observed,
   type Proof,
@@ -22,6 +23,8 @@ const TRIES_MAX = 5;
 interface Move {
   readonly before: string;
   readonly after: string;
+  readonly name: string;
+  readonly atMs: number;
   /** Of an idle consumer from which a service has pulled. */
   readonly pull?: { readonly situation: string; readonly hasHit: boolean };
 }
@@ -59,7 +62,9 @@ export async function stepDownConsumers(on: Injection): Promise<StepDown> {
   );
   const isIdle = on.point.at === 'idle';
   const moved = isIdle ? read.map(({ name }) => stepDownOf(stream.name, name)) : [];
-  const moves = consumers.map((each) => (isIdle ? moveUnderPull : move)(each, on));
+  // The repeats for one consumer would hide a pause in the work on another.
+  const tries = on.options.recoverWithin !== undefined && consumers.length > 1 ? 1 : TRIES_MAX;
+  const moves = consumers.map((each) => (isIdle ? moveUnderPull(each, on, tries) : move(each, on)));
   return { leaders: await asHarness(Promise.all(moves)), endedMs: Date.now(), moved };
 }
 
@@ -67,25 +72,31 @@ export function stepDownOf(stream: string, consumer: string): string {
   return `a step-down of the idle consumer ${plain(consumer)} of ${plain(stream)} after its first message`;
 }
 
-export function anotherLeads({ leaders, moved = [] }: StepDown): Proof {
+/** @internal */
+export function anotherLeads({ leaders, moved = [], endedMs }: StepDown, on: Injection): Proof {
   const moves = leaders.map(({ before, after }) => `from ${before} to ${after}`);
   if (leaders.length === 0) return missed('noEffect', 'the stream had no replicated consumer');
   if (leaders.some(({ before, after }) => before === after))
     return missed('noEffect', 'the same server led again');
   const pulls = (hasHit: boolean): string[] =>
     leaders.flatMap(({ pull }) => (pull?.hasHit === hasHit ? pull.situation : []));
+  const untimed = leaders
+    .filter(({ atMs }) => on.options.recoverWithin !== undefined && endedMs - atMs > UNTIMED_MS_MAX)
+    .map(
+      ({ name }) => `recoverWithin from the step-down of ${plain(name)} to the end of that fault`,
+    );
   const text = `the lead went ${listed([...new Set(moves)])}`;
-  return { ...proved(text, pulls(false)), tested: [...moved, ...pulls(true)] };
+  return { ...proved(text, [...pulls(false), ...untimed]), tested: [...moved, ...pulls(true)] };
 }
 
 async function move(of: Stream | Consumer, on: Injection): Promise<Move> {
   const before = await of.leader();
   await on.servers.stepDown(of);
-  return { before, after: await of.leader() };
+  return { before, after: await of.leader(), name: of.name, atMs: Date.now() };
 }
 
 /** A short pull can expire before the step-down takes effect, so only the status that it gets shows a hit. */
-async function moveUnderPull(consumer: Consumer, on: Injection): Promise<Move> {
+async function moveUnderPull(consumer: Consumer, on: Injection, triesMax: number): Promise<Move> {
   const { stream, name } = consumer;
   const sinceMs = Date.now();
   const readers = on.services.filter(({ proxies }) => proxies.observer.hasPulled(stream, name));
@@ -98,7 +109,7 @@ async function moveUnderPull(consumer: Consumer, on: Injection): Promise<Move> {
     const moved = await move(consumer, on);
     if (readers.length === 0) return moved;
     const hasHit = await poll(FOR_THE_STATUS, isHit);
-    if (hasHit || !isPulled || tries === TRIES_MAX || on.parts.signal.aborted)
+    if (hasHit || !isPulled || tries === triesMax || on.parts.signal.aborted)
       return { ...moved, pull: { situation: pullOn(stream, name), hasHit } };
   }
 }
