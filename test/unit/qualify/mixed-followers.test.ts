@@ -47,7 +47,7 @@ async function outcomeOf(
     consumer,
     placement: () => {
       const followers = names.slice(1).map((server) => {
-        const lag = (server === names.at(-1) && last.lag?.(seconds())) || 0;
+        const lag = server === names.at(-1) ? (last.lag?.(seconds()) ?? 0) : 0;
         return { server, lag, isCurrent: lag === 0, isOffline: false };
       });
       return Promise.resolve({ leader: names[0]!, followers });
@@ -89,7 +89,7 @@ describe('a follower between two upgrades', () => {
     [{ consumer: 'books', pending: (seconds) => 500 + 10 * seconds }, []],
   ])('that keeps up, with %j, gives %j', async (options, texts) => {
     expect(await outcomeOf([steady, steady, steady], options)).toEqual(
-      texts.map((text) => expect.stringContaining(text)),
+      texts.map((text): unknown => expect.stringContaining(text)),
     );
   });
 
