@@ -53,13 +53,10 @@ export async function refill(stream: TestedStream, servers: Servers): Promise<vo
       return void untested.push(CALM_WORK, CHANGED_BLOCKS);
 }
 
-async function hasRoom({ family }: Filling, { admin, inventory }: Servers): Promise<boolean> {
+async function hasRoom({ family }: Filling, { inventory }: Servers): Promise<boolean> {
   const configs = family.flatMap(({ revisions }) => revisions.configs);
   if (configs.some((config) => refusingLimits(config).size > 0)) return false;
-  const shares = await Promise.all([admin.storageShare(), inventory.storageShare()]).catch(() => [
-    1,
-  ]);
-  return shares.every((share) => share <= STORAGE_SHARE_MAX);
+  return (await inventory.storageShare().catch(() => 1)) <= STORAGE_SHARE_MAX;
 }
 
 /** Whether these messages still make up most of a full block. Compression leaves too little of them. */

@@ -133,12 +133,6 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
   }
 
   /** Makes JetStream's meta leader step down. The connection must belong to the system account. */
-  /** The share of its account's limit for files that is in use. 0: it has none. */
-  async storageShare(): Promise<number> {
-    const { storage, limits } = await this.request('INFO');
-    return Math.max(0, numberOf(storage) / (numberOf(objectOf(limits)['max_storage']) || -1));
-  }
-
   async stepDownMeta(): Promise<void> {
     await this.request('META.LEADER.STEPDOWN');
   }

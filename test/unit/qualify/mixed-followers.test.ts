@@ -5,7 +5,7 @@ import type { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import { MIXED_WORK } from '../../../src/qualify/untested.js';
 
-/** Where a replica is after some seconds. Null: its server gives no answer. */
+/** Returns a replica's position at a given time, or null if its server does not answer. */
 type Course = (seconds: number) => number | null;
 
 interface Options {
