@@ -2,7 +2,7 @@
 import { getOrInsert, minOf } from '../base/collections.js';
 import { poll } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
-import type { Disturbances, Outage, Span } from './disturbances.js';
+import { UNSETTLED_MS, type Disturbances, type Outage, type Span } from './disturbances.js';
 import { DELIVERED_WITHIN_MS, dutiesOf, type Duties, type Duty } from './duties.js';
 import { inTurns } from './in-turns.js';
 import {
@@ -31,6 +31,11 @@ const AWAY_MIN_MS = 25_000;
 const STALL_SHOWS_WITHIN_MS = 10_000;
 const LOOK_EVERY_MS = 1_000;
 
+interface Group {
+  readonly replicas: number;
+  readonly servers: readonly string[];
+}
+
 /** Those in which the stream and all that it copies have to work. */
 export function outagesOf(stream: TestedStream, disturbances: Disturbances): Outage[] {
   const all = [stream, ...stream.origins];
@@ -39,21 +44,29 @@ export function outagesOf(stream: TestedStream, disturbances: Disturbances): Out
     .filter((outage) => all.every((each) => keepsMajority(each, outage, disturbances)));
 }
 
-/** A replica that is new or has lost its data need not vote. */
-function keepsMajority(
-  { name, revisions, watch }: TestedStream,
-  { servers, fromMs }: Outage,
-  disturbances: Disturbances,
-): boolean {
-  const { confirmed, configs } = revisions;
+/** The servers of its replicas. Null: it was scaled so lately that the new ones, or those of its consumers, need not vote. */
+function groupIn({ revisions, watch }: TestedStream, { fromMs, untilMs }: Span): Group | null {
+  const replicas = revisions.steadyReplicasIn({ fromMs: fromMs - UNSETTLED_MS.after, untilMs });
+  if (replicas === null) return null;
+  const seen = [...watch.sightings.keys()];
+  if (revisions.configs.every((each) => replicasOf(each) === replicas))
+    return { replicas, servers: seen };
+  const servers = seen.filter((server) => watch.mayHold(server, fromMs));
+  return servers.length === replicas ? { replicas, servers } : null;
+}
+
+/** A replica that has lost its data need not vote. */
+function keepsMajority(stream: TestedStream, outage: Outage, disturbances: Disturbances): boolean {
+  const [{ name, revisions }, { servers, fromMs }] = [stream, outage];
+  const group = groupIn(stream, outage);
+  if (group === null) return false;
+  const { confirmed } = revisions;
   const isVolatile = isInMemory(confirmed) || writesLate(confirmed);
   const erased = disturbances
     .exitsBetween(0, fromMs)
     .flatMap(({ server, isWiped }) => (isWiped || isVolatile ? server : []));
   const lacking = new Set([...servers, ...erased, ...(disturbances.damaged.get(name) ?? [])]);
-  const replicas = replicasOf(confirmed);
-  const left = [...watch.sightings.keys()].filter((server) => !lacking.has(server));
-  return configs.every((each) => replicasOf(each) === replicas) && 2 * left.length > replicas;
+  return 2 * group.servers.filter((server) => !lacking.has(server)).length > group.replicas;
 }
 
 /** In a partition, only the load is sure to reach the majority. New streams and consumers need all their servers. */
@@ -150,6 +163,13 @@ function isLong(outage: Outage, all: readonly Outage[]): boolean {
   return untilMs - beganMs > ELECTED_WITHIN_MS && untilMs - fromMs > DELIVERED_WITHIN_MS;
 }
 
+/** An outage before a scaling says nothing about the new group, unless that is too small to have one. */
+function takesReplica(outage: Outage, stream: TestedStream): boolean {
+  const { confirmed, scaledMs } = stream.revisions;
+  if (outage.fromMs < scaledMs && replicasOf(confirmed) > 2) return false;
+  return groupIn(stream, outage)!.servers.some((server) => outage.servers.includes(server));
+}
+
 /** The topics that its outages leave open. A partition shows too little, because it requires no work of other clients. */
 export function untestedInOutages(stream: TestedStream, disturbances: Disturbances): string[] {
   const all = outagesOf(stream, disturbances);
@@ -158,10 +178,7 @@ export function untestedInOutages(stream: TestedStream, disturbances: Disturbanc
   const proofs = worked
     .filter(wasUsed)
     .map(({ outage }) => outage)
-    .filter(
-      ({ servers, isPartition }) =>
-        !isPartition && servers.some((server) => stream.watch.sightings.has(server)),
-    );
+    .filter((outage) => !outage.isPartition && takesReplica(outage, stream));
   const hasFailed = works.some(
     (each) =>
       isLong(each.outage, all) &&
@@ -169,9 +186,13 @@ export function untestedInOutages(stream: TestedStream, disturbances: Disturbanc
   );
   const hasReplicas = stream.revisions.configs.some((config) => replicasOf(config) > 2);
   const hasLostLeader = proofs.some(({ led }) => led.includes(stream.name));
+  const followsScaling = disturbances
+    .outagesOf([stream.name])
+    .some((outage) => groupIn(stream, outage) === null);
   return [
     hasFailed && OUTAGES.failing,
     hasReplicas && proofs.length === 0 && OUTAGES.none,
+    hasReplicas && proofs.length === 0 && followsScaling && OUTAGES.scaling,
     hasReplicas && !hasLostLeader && OUTAGES.leader,
   ].filter((topic) => topic !== false);
 }

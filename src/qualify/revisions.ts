@@ -76,7 +76,8 @@ export class Revisions {
 
   /** The number of replicas that was confirmed last, and the sequence that they need for that change to be finished. */
   #size: { readonly replicas: number; awaited: number | null };
-  #scalings = 0;
+  /** The finished changes: when the new number of copies had that sequence. */
+  readonly #scalings: { readonly replicas: number; readonly atMs: number }[] = [];
   /** When a poll last showed a leader. */
   #ledMs = 0;
 
@@ -123,8 +124,29 @@ export class Revisions {
 
   /** Whether a later update has overtaken a change of its replicas, or that never came to an end. */
   get hasUnfinishedScaling(): boolean {
+    return this.#resizing.length > this.#scalings.length;
+  }
+
+  /** When the number of its replicas began to change for the last time; 0: never. */
+  get scaledMs(): number {
+    return this.#resizing.at(-1)?.fromMs ?? 0;
+  }
+
+  /** The number of replicas that it had for all this time; null: a change was under way. */
+  steadyReplicasIn({ fromMs, untilMs }: Span): number | null {
+    const change = this.#resizing.findLast((each) => each.fromMs <= untilMs);
+    const replicas = replicasOf((change ?? this.#all[0]!).config);
+    if (change === undefined) return replicas;
+    const isFinished = this.#scalings.some(
+      (each) => each.replicas === replicas && change.fromMs <= each.atMs && each.atMs <= fromMs,
+    );
+    return isFinished ? replicas : null;
+  }
+
+  /** The revisions that change the number of replicas. */
+  get #resizing(): Revision[] {
     const sizes = this.configs.map(replicasOf);
-    return sizes.filter((size, at) => size !== (sizes[at - 1] ?? size)).length > this.#scalings;
+    return this.#all.filter((_, at) => at > 0 && sizes[at] !== sizes[at - 1]);
   }
 
   /** When it can have had one replica. */
@@ -274,7 +296,7 @@ export class Revisions {
     if (awaited === null || copies.length !== replicas || copies.some(({ last }) => last < awaited))
       return;
     this.#size.awaited = null;
-    this.#scalings++;
+    this.#scalings.push({ replicas, atMs: Date.now() });
   }
 
   #noteLags(monitor: Monitor): void {

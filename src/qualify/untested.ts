@@ -74,6 +74,7 @@ export const OUTAGES = {
   none: 'work without one replica',
   leader: 'work without the leader',
   failing: 'some work in an outage',
+  scaling: 'an outage soon after a scaling',
 } as const;
 const FOLLOWERS_CONTENT = 'the content of the followers';
 /** A run with one replica names none of these, and does not test them either. */
@@ -128,6 +129,10 @@ const REMARKS = new Map([
   [OUTAGES.none, ' (add a kill without restartAfter)'],
   [SEVERAL_BLOCKS, ' (set fillBlocks)'],
   [CHANGED_BLOCKS, ' (a limit, compression, a removal or a failed publish has prevented some)'],
+  [
+    OUTAGES.scaling,
+    ` (work is required from ${duration(UNSETTLED_MS.after, 0)} after the replicas have caught up)`,
+  ],
   [OUTAGES.leader, ' (only followers stayed away for long enough)'],
   [
     OUTAGES.failing,

@@ -13,9 +13,11 @@ import {
   untilWorkingInOutage,
 } from '../../../src/qualify/outages.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
+import { Revisions } from '../../../src/qualify/revisions.js';
 import { Stays } from '../../../src/qualify/stays.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 import { CALM_WORK, OUTAGES, untestedByAll, untestedTexts } from '../../../src/qualify/untested.js';
+import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
 
 const SECOND = 1_000;
 const LIMIT_MS = 40 * SECOND;
@@ -33,6 +35,25 @@ function disturbedBy(away: readonly Away[], isPartition = false): Disturbances {
     disturbances.release(String(at), until * SECOND);
   }
   return disturbances;
+}
+
+/** Each later configuration is sent at this second, and these servers have it one second later. */
+function revisionsOf(configs: readonly Json[], holders: readonly string[], second = 1): Revisions {
+  const [first, ...later] = configs;
+  const revisions = new Revisions({ name: 'S', ...first }, null);
+  for (const changes of later) {
+    vi.setSystemTime(second * SECOND);
+    const { config } = revisions.send(changes);
+    revisions.confirm(config);
+    vi.setSystemTime((second + 1) * SECOND);
+    revisions.observe({
+      furthest: () => ({ last: 0 }),
+      leaderOf: () => 'n1',
+      copiesOf: () => new Map(holders.map((server) => [server, { config, last: 0 }])),
+    } as unknown as ClusterMonitor);
+    vi.useRealTimers();
+  }
+  return revisions;
 }
 
 function streamOf(
@@ -72,9 +93,13 @@ function streamOf(
     periods: () => [
       { facts: factsOfConfig({ name: 'S', ...configs.at(-1) }), fromMs: 0, untilMs: Infinity },
     ],
-    revisions: { configs, confirmed: configs.at(-1), lags: new Map() },
+    revisions: revisionsOf(configs, holders),
     subjectOf: ({ subject }: Published) => subject,
-    watch: { sightings: new Map(holders.map((server) => [server, []])), stays: new Stays() },
+    watch: {
+      sightings: new Map(holders.map((server) => [server, []])),
+      mayHold: (server: string) => holders.includes(server),
+      stays: new Stays(),
+    },
     markers: new Map(),
     updates: new Map(),
     steps: new Map((['deletes', 'lifecycle'] as const).map((name) => [name, attemptsAt(name)])),
@@ -192,6 +217,29 @@ it.each<[string, Away[], Seconds, string[]]>([
   ['in one outage, and another is long', [FIRST, ['n2', 30, 60]], [30, 60], [OUTAGES.failing]],
 ])('a stream that works %s', (_, away, load, topics) => {
   expect(untestedInOutages(streamOf({ load }), disturbedBy(away))).toEqual(topics);
+});
+
+const ALL = ['n1', 'n2', 'n3'];
+const TOO_SOON = [OUTAGES.none, OUTAGES.scaling, OUTAGES.leader];
+
+it.each<[string, number[], number, string[], number, string[]]>([
+  ['up, long before', [1, 3], 10, ALL, 1, []],
+  ['down, long before', [5, 3], 10, ALL, 1, []],
+  ['up, just before', [1, 3], 30, ALL, 0, TOO_SOON],
+  ['up, and never finishes', [1, 3], 10, ['n1', 'n2'], 0, TOO_SOON],
+  ['down, and keeps a former replica', [5, 3], 10, [...ALL, 'n4'], 0, TOO_SOON],
+  ['during', [1, 3], 60, ALL, 0, TOO_SOON],
+  ['to one replica after', [3, 1], 150, ALL, 1, []],
+  ['to five after', [3, 5], 150, ALL, 1, NONE],
+])('a stream is scaled %s an outage', (_, sizes, second, holders, stalls, topics) => {
+  const configs = sizes.map((size) => ({ num_replicas: size }));
+  const scaled = (load: Seconds): TestedStream =>
+    Object.assign(streamOf({ load }, configs, holders), {
+      revisions: revisionsOf(configs, holders, second),
+    });
+  const disturbances = disturbedBy([['n2', 40, 100]]);
+  expect(stallsOf(scaled([40, 100]), disturbances)).toHaveLength(stalls);
+  expect(untestedInOutages(scaled([0, 0]), disturbances)).toEqual(topics);
 });
 
 it('an outage of any length in which most of the load fails proves no work', () => {
