@@ -5,7 +5,7 @@ import { STARTED_EMPTY } from './backlog.js';
 import { FULL_REFUSAL } from './config.js';
 import { EVERYWHERE, UNMARKED } from './differences.js';
 import type { Finding } from './findings.js';
-import { CATCH_UP_RETRY } from './log-signs.js';
+import { CATCH_UP_RETRY, SEQUENCE_MISMATCH } from './log-signs.js';
 import { PUSHED_OUT } from './workloads/rules.js';
 
 type Likeness = Pick<
@@ -56,7 +56,7 @@ const KNOWN: readonly KnownBug[] = [
     isLike: ({ symptom, traits, consumer, text }) =>
       traits === 'mirror, replicated' &&
       consumer === null &&
-      (symptom === 'behind' || text.endsWith(LEADERLESS)),
+      (symptom === 'behind' || text.endsWith(LEADERLESS) || text.includes(SEQUENCE_MISMATCH)),
   },
   {
     title: 'A refused compare-and-set is stored',

@@ -4,6 +4,8 @@ import type { StreamResult } from './stream-result.js';
 
 /** Upstream: raft.go, processAppendEntry. */
 export const CATCH_UP_RETRY = 'Expected first catchup entry';
+/** Upstream: jetstream_cluster.go, monitorStream. */
+export const SEQUENCE_MISMATCH = 'last sequence mismatch';
 /** A healthy replica may need a few attempts. */
 const RETRIES_MIN = 10;
 const NO_LOAD_IN_OUTAGE = 'pauses of its load in an outage';
@@ -13,18 +15,25 @@ const MONITORING_PANIC = /\[ERR\] monitoring: panic serving \S+: (.*)/;
 /** By server. */
 type Logs = ReadonlyMap<string, string>;
 
-/** Names the warning beside a replica that is behind, and beside an outage in which the majority needs that replica. */
+type Found = StreamResult['symptoms'][number];
+
+/** Adds to a stall what a server logs while it tries again and again to catch up. */
 export function withCatchUpRetries(stream: StreamResult, logs: Logs): StreamResult {
-  const repeats = (word: string): boolean =>
-    (logs.get(word)?.split(CATCH_UP_RETRY).length ?? 0) > RETRIES_MIN;
+  const remarkOf = (servers: readonly string[], line: string, before = ''): string | null => {
+    const repeats = (server: string): boolean =>
+      (logs.get(server)?.split(before + line).length ?? 0) > RETRIES_MIN;
+    const server = servers.find(repeats);
+    return server === undefined ? null : `the log of ${server} repeats "${line}"`;
+  };
+  const all = [...logs.keys()];
+  const mismatch = remarkOf(all, SEQUENCE_MISMATCH, ` > ${stream.name}': `);
   const explained = new Map(
-    stream.symptoms.flatMap(({ symptom, text, parts = [] }) => {
-      const named = text.split(/\W+/);
-      const left = [...logs.keys()].filter((server) => !named.includes(server));
-      const isDown = symptom === 'unavailable' && parts.includes(NO_LOAD_IN_OUTAGE);
-      const server = (symptom === 'behind' ? named : isDown ? left : []).find(repeats);
-      if (server === undefined) return [];
-      return [[text, `${text}, and the log of ${server} repeats "${CATCH_UP_RETRY}"`]];
+    stream.symptoms.flatMap((found) => {
+      const { symptom, text } = found;
+      const remark =
+        remarkOf(suspectsOf(found, all), CATCH_UP_RETRY) ??
+        (symptom === 'stuck' || symptom === 'behind' ? mismatch : null);
+      return remark === null ? [] : [[text, `${text}, and ${remark}`]];
     }),
   );
   const explain = (text: string): string => explained.get(text) ?? text;
@@ -33,6 +42,14 @@ export function withCatchUpRetries(stream: StreamResult, logs: Logs): StreamResu
     symptoms: stream.symptoms.map((each) => ({ ...each, text: explain(each.text) })),
     reasons: stream.reasons.map(explain),
   };
+}
+
+/** That warning names no stream. So it counts for a replica that is behind, and for those that an outage has left. */
+function suspectsOf({ symptom, text, parts = [] }: Found, servers: readonly string[]): string[] {
+  const named = text.split(/\W+/);
+  if (symptom === 'behind') return servers.filter((server) => named.includes(server));
+  const isDown = symptom === 'unavailable' && parts.includes(NO_LOAD_IN_OUTAGE);
+  return isDown ? servers.filter((server) => !named.includes(server)) : [];
 }
 
 /** The panics that can be why a run lacks the reports which it needs. */

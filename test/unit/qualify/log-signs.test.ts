@@ -48,6 +48,18 @@ it.each([
   },
 );
 
+it.each([
+  ['M', 10, 'The followers of a mirror miss what its leader skips'],
+  ['M', 1, null],
+  ['OTHER_M', 10, null],
+])('a stuck mirror M beside a mismatch of %s, %i times, looks like %s', (name, count, title) => {
+  const line = `[7] 2027/01/08 17:02:07.994174 [ERR] Error applying stream entries to 'LOCKSTEP > ${name}': last sequence mismatch\n`;
+  const symptom = { symptom: 'stuck', consumer: null, text: 'it stays at 356 of 358' };
+  const stream = { name: 'M', symptoms: [symptom], reasons: [] } as unknown as StreamResult;
+  const { symptoms } = withCatchUpRetries(stream, new Map([['n2', line.repeat(count)]]));
+  expect(knownBugOf({ ...symptoms[0]!, traits: 'mirror, replicated' }, '2.15.2')).toBe(title);
+});
+
 it('a panic of the monitoring port is named once for its server', () => {
   const logs = new Map(Object.entries({ n1: RETRY, n2: PANIC.repeat(3) }));
   expect(monitoringPanicsIn(logs).map(({ text }) => text)).toEqual([
