@@ -21,7 +21,6 @@ import {
   filled,
   hasSources,
   inputsOf,
-  isOpenEnded,
   isQueue,
   originsOf,
   patternsOf,
@@ -32,6 +31,7 @@ import {
 import type { Described, StreamConfig } from './config.js';
 import { generateFaults } from './generate.js';
 import { SIZE_MIN } from './ledger.js';
+import { covers, examplesOf, samplesOf } from './samples.js';
 import { streamsScenarioSchema } from './schema.js';
 import type { StreamFault, StreamsScenario, StreamText } from './schema.js';
 import type { StallLimits } from './stall-limits.js';
@@ -315,10 +315,11 @@ function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[
     ),
     ...[stream, ...copies].flatMap(({ consumers = [] }) => consumers.flatMap(filtersOf)),
   ];
-  const examples = [
-    ...patterns.flatMap(examplesOf),
-    ...filters.flatMap((each) => [...examplesOf(each), ...deeperOf(each)]).filter(isTaken),
-  ];
+  const examples = [...patterns.flatMap(examplesOf), ...filters.flatMap(samplesOf).filter(isTaken)];
+  const narrower = filters.filter((filter) => patterns.some((each) => covers(each, filter)));
+  const wildcards = [...new Set([...patterns, ...narrower])].filter(
+    (each) => filled(each, 'a') !== each,
+  );
   const sizes = [publish.size ?? SIZE.default].flat().map((text) => {
     const bytes = parseSize(`${where}.publish.size`, text);
     if (bytes >= SIZE_MIN && bytes <= SIZE.max) return bytes;
@@ -329,7 +330,7 @@ function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[
     rate: parseCount(`${where}.publish.rate`, rate, { min: 1, max: RATE.max }),
     sizes,
     subjects: publish.subjects ?? [...new Set(examples)],
-    wildcards: publish.subjects ? [] : patterns.filter((each) => filled(each, 'a') !== each),
+    wildcards: publish.subjects ? [] : wildcards,
   };
 }
 
@@ -345,16 +346,6 @@ function checkRepublish(where: string, config: StreamConfig, all: readonly Liste
   if (taker === undefined) return;
   const rule = `${plain(taker.config.name)} would store these messages too; write republish: null`;
   throw ruleError(`${where}.config.republish`, rule);
-}
-
-/** Subjects that match a pattern. */
-function examplesOf(pattern: string): string[] {
-  return ['a', 'b'].map((token) => filled(pattern, token));
-}
-
-/** A subject that only a `>` matches. */
-function deeperOf(filter: string): string[] {
-  return isOpenEnded(filter) ? [`${filled(filter, 'b')}.x`] : [];
 }
 
 function planFaults(

@@ -134,19 +134,38 @@ describe('a scenario with streams', () => {
     expect(JSON.stringify(streams[1]!.config)).not.toContain('_nats');
   });
 
-  it('publishes one token deeper for a filter that ends in >', () => {
-    const consumers = [{ config: { durable_name: 'c', filter_subject: 's.eu.>' } }];
-    const plan = planOf({ streams: [{ config: { name: 'S', subjects: ['s.>'] }, consumers }] });
-    expect(plan.streams[0]!.load!.subjects).toContain('s.eu.b.x');
-  });
-
   it("publishes to the stream's subjects, and to those that its mirrors select", () => {
     const mirror = { name: 'M', mirror: { name: 'S', filter_subject: 's.eu.*' } };
     const plan = planOf({
       streams: [{ config: { name: 'S', subjects: ['s.>'] } }, { config: mirror }],
     });
-    expect(plan.streams[0]!.load!.subjects).toEqual(['s.a', 's.b', 's.eu.a', 's.eu.b']);
+    expect(plan.streams[0]!.load!.subjects).toEqual([
+      's.a',
+      's.b',
+      's.eu.a',
+      's.eu.b',
+      's.eu.b.x',
+      's.eux.a',
+    ]);
   });
+
+  it.each([
+    ['s.>', 's.eu', ['s.eu', 's.eu.x', 's.eux'], []],
+    ['s.>', 's.eu.*', ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eux.a'], ['s.eu.*']],
+    ['s.>', 's.eu.>', ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eux.a'], ['s.eu.>']],
+    ['s.*', 's.eu', ['s.eu', 's.eux'], []],
+    ['s.*', 's.>', [], []],
+  ])(
+    'publishes on %s near misses of %s, and new subjects for it',
+    (pattern, filter, more, fresh) => {
+      const consumers = [{ config: { durable_name: 'c', filter_subject: filter } }];
+      const plan = planOf({ streams: [{ config: { name: 'S', subjects: [pattern] }, consumers }] });
+      expect(plan.streams[0]!.load).toMatchObject({
+        subjects: ['s.a', 's.b', ...more],
+        wildcards: [pattern, ...fresh],
+      });
+    },
+  );
 
   it.each<[string, object]>([
     ['servers', { servers: 2 }],
