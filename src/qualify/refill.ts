@@ -2,8 +2,9 @@
  * Makes a server change the storage blocks that it has recovered. The load alone neither fills another block,
  * nor removes a message from the middle of a full one.
  */
+import { maxOf } from '../base/collections.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { limitOf, refusingLimits } from './config.js';
+import { isInMemory, limitOf, refusingLimits } from './config.js';
 import type { Inventory } from './inventory.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import type { TestedStream } from './stream.js';
@@ -26,6 +27,12 @@ export interface Filling {
   readonly family: readonly TestedStream[];
 }
 
+interface Overwrites extends Pick<Filling, 'perBlock'> {
+  readonly replaced: readonly Published[];
+  /** How many messages follow on the subject of each. */
+  readonly times: number;
+}
+
 interface Servers {
   readonly admin: JetStreamAdmin;
   readonly inventory: Inventory;
@@ -33,24 +40,45 @@ interface Servers {
 
 /** Call it after a reading, because it removes messages. */
 export async function refill(stream: TestedStream, servers: Servers): Promise<void> {
-  const { filling, revisions, publisher, untested } = stream;
+  const { filling, untested } = stream;
   if (filling === null) return;
-  if (!(await hasRoom(filling, servers))) return void untested.push(CHANGED_BLOCKS);
-  const { size, sent, perBlock } = filling;
-  const kept = limitOf(revisions.confirmed, 'max_msgs_per_subject');
-  const replaced = sent.filter((_, at) => at % KEPT_ONE_IN > 0).slice(0, OVERWRITES_MAX / kept);
-  if (kept < Infinity && !(await willCompact(stream, replaced, servers)))
-    untested.push(CHANGED_BLOCKS);
-  const overwrites = replaced.flatMap(({ subject }) => Array<string>(kept).fill(subject));
+  const inFiles = filling.family.filter(({ config }) => !isInMemory(config));
+  const plan = overwritesOf(stream, inFiles);
+  const unchanged = [];
+  for (const each of inFiles)
+    if (keptBy(each) < Infinity && !(await willCompact(each, plan, servers))) unchanged.push(each);
+  const isRoomy = await hasRoom(filling, servers);
+  const isStored = isRoomy && (await store(stream, plan));
+  if (isRoomy && !isStored) untested.push(CALM_WORK);
+  for (const each of isStored ? unchanged : inFiles) each.untested.push(CHANGED_BLOCKS);
+}
+
+function keptBy({ revisions }: TestedStream): number {
+  return limitOf(revisions.confirmed, 'max_msgs_per_subject');
+}
+
+/** A copy may keep more of each subject than its origin. Only a limited origin has a subject for each large message. */
+function overwritesOf(origin: TestedStream, family: readonly TestedStream[]): Overwrites {
+  const { sent, perBlock } = origin.filling!;
+  const all = sent.filter((_, at) => at % KEPT_ONE_IN > 0);
+  const affordable = family.map(keptBy).filter((kept) => kept * all.length <= OVERWRITES_MAX);
+  const times = maxOf([keptBy(origin), ...affordable]);
+  return { replaced: all.slice(0, OVERWRITES_MAX / times), times, perBlock };
+}
+
+/** False: not all were stored. */
+async function store(stream: TestedStream, { replaced, times }: Overwrites): Promise<boolean> {
+  const { filling, publisher } = stream;
+  const { size, perBlock } = filling!;
+  const overwrites = replaced.flatMap(({ subject }) => Array<string>(times).fill(subject));
   for (let at = 0; at < overwrites.length; at += AT_ONCE.small) {
     const batch = overwrites.slice(at, at + AT_ONCE.small);
     const stored = await Promise.all(batch.map((subject) => publisher.publish(subject, SIZE_MIN)));
-    if (stored.some(({ seq }) => seq === null))
-      return void untested.push(CALM_WORK, CHANGED_BLOCKS);
+    if (stored.some(({ seq }) => seq === null)) return false;
   }
   for (let count = 0; count <= perBlock; count += AT_ONCE.large)
-    if (!(await publisher.fill(AT_ONCE.large, size, kept < Infinity)))
-      return void untested.push(CALM_WORK, CHANGED_BLOCKS);
+    if (!(await publisher.fill(AT_ONCE.large, size, times < Infinity))) return false;
+  return true;
 }
 
 async function hasRoom({ family }: Filling, { inventory }: Servers): Promise<boolean> {
@@ -61,13 +89,14 @@ async function hasRoom({ family }: Filling, { inventory }: Servers): Promise<boo
 
 /** Whether these messages still make up most of a full block. Compression leaves too little of them. */
 async function willCompact(
-  { name, config, filling }: TestedStream,
-  replaced: readonly Published[],
+  stream: TestedStream,
+  { replaced, times, perBlock }: Overwrites,
   { admin }: Servers,
 ): Promise<boolean> {
-  const { perBlock } = filling!;
-  const { seq = null } = replaced[Math.max(0, replaced.length - perBlock)] ?? {};
-  if (config['compression'] === 's2' || replaced.length < perBlock / 2 || seq === null)
-    return false;
-  return (await admin.messageAt(name, seq).catch(() => null)) !== null;
+  const { name, config, subjectOf } = stream;
+  if (config['compression'] === 's2' || keptBy(stream) > times) return false;
+  const subjects = replaced.flatMap((message) => subjectOf(message) ?? []);
+  if (subjects.length === 0 || subjects.length < perBlock / 2) return false;
+  const subject = subjects[Math.max(0, subjects.length - perBlock)]!;
+  return (await admin.lastMessage(name, subject).catch(() => null)) !== null;
 }
