@@ -206,7 +206,7 @@ export class FaultSchedule {
     return this.#options.plan.faults.filter(({ action }) => action.kind === 'upgrade').length;
   }
 
-  /** Waits for work between two upgrades, and again if a leader has to move to the new version. */
+  /** Waits for work between two upgrades, and again if a leader has to move to the other version. */
   async #workTogether(earlier: readonly Progress[], signal: AbortSignal): Promise<void> {
     const { plan, admin, inventory, streams, disturbances, onEvent } = this.#options;
     const upgraded = earlier.flatMap(({ outcome }) => outcome.server ?? []);
@@ -222,7 +222,7 @@ export class FaultSchedule {
     const stage = { working, upgraded, isLast: earlier.length === this.#upgradeCount - 1 };
     const askedMs = this.#now();
     if (!(await this.#mixedLeaders.move(stage, signal))) return;
-    const text = 'lockstep asks the leaders that are not upgraded yet to step down';
+    const text = 'lockstep asks leaders to step down, so that the other version leads';
     onEvent({ kind: 'note', text }, this.#now() - askedMs);
     await work(working, Date.now());
   }

@@ -17,8 +17,8 @@ import { stateOf } from './workloads/consumer-replicas.js';
 
 /** A leader that has not moved for this long may have nothing to send. */
 const AT_REST_MS = 5_000;
-/** So many acknowledgements may be on their way to a follower. */
-const UNDER_WAY = 20;
+/** Fewer messages show no trend, because their acknowledgements may be on their way to a follower. */
+const TREND_MIN = 20;
 
 interface Setting {
   readonly inventory: Pick<Inventory, 'infosOf' | 'hasFollowerStates'>;
@@ -51,36 +51,39 @@ interface Look {
 type Pair = readonly [Follower, Replica];
 
 interface Duty {
-  readonly isMet: (now: Pair, first: Pair) => boolean;
+  /** @param mayDrop  the leader can forget pending messages without telling its followers */
+  readonly isMet: (now: Pair, first: Pair, mayDrop: boolean) => boolean;
   /** After the time of a stall: false, if slowness or a lack of work can explain it. */
-  readonly isFailed: (now: Follower, first: Follower) => boolean;
+  readonly isFailed: (now: Pair, first: Pair) => boolean;
   readonly failure: string;
 }
 
 const DUTIES: readonly Duty[] = [
   {
     isMet: ([now], [, leader]) => now.position >= leader.position,
-    isFailed: (now, first) => now.position === first.position,
+    isFailed: ([now], [first]) => now.position === first.position,
     failure: 'stood still',
   },
   {
     // Else it is no part of a majority.
     isMet: ([now], [first]) => now.isCurrent || now.lag < first.lag,
-    isFailed: (now, first) => now.position > first.position,
+    isFailed: ([now], [first]) => now.position > first.position,
     failure: 'was not heard',
   },
   {
-    // A leader drops a message that is removed or used up, and does not tell its followers.
-    isMet: ([now, leader], [first]) =>
-      now.unacknowledged <= leader.unacknowledged + UNDER_WAY ||
-      (now.position - first.position >= UNDER_WAY && !keepsMost(now, first)),
-    isFailed: (now, first) => now.position - first.position >= UNDER_WAY,
-    failure: 'took no acknowledgements',
+    isMet: (now, [first], mayDrop) => surplusOf(now) <= 0 || (mayDrop && takesMost(now[0], first)),
+    isFailed: (now, first) => surplusOf(now) - surplusOf(first) >= TREND_MIN,
+    failure: 'missed acknowledgements',
   },
 ];
 
-function keepsMost(now: Replica, first: Replica): boolean {
-  return 2 * (now.unacknowledged - first.unacknowledged) > now.position - first.position;
+function surplusOf([follower, leader]: Pair): number {
+  return follower.unacknowledged - leader.unacknowledged;
+}
+
+function takesMost(now: Replica, first: Replica): boolean {
+  const delivered = now.position - first.position;
+  return delivered >= TREND_MIN && 2 * (now.unacknowledged - first.unacknowledged) <= delivered;
 }
 
 /** A follower that fails a duty while its leader goes on is recorded as a stall, and any other lag as not tested. */
@@ -109,22 +112,23 @@ async function follow(
   const first = await lookAt(group, inventory);
   if (first === null) return 'unknown';
   let open = DUTIES.flatMap((duty) =>
-    Array.from(first.followers, ([server, start]) => ({ duty, server, start })),
+    Array.from(first.followers, ([server, follower]) => ({
+      duty,
+      server,
+      start: [follower, first.leader] as const,
+    })),
   );
   let [latest, movedMs] = [first, first.atMs];
   for (;;) {
     const { atMs, leader, followers } = latest;
     if (open.some(({ server }) => !followers.has(server))) return 'unknown';
-    open = open.filter(
-      ({ duty, server, start }) =>
-        !duty.isMet([followers.get(server)!, leader], [start, first.leader]),
-    );
+    const pairOf = (server: string): Pair => [followers.get(server)!, leader];
+    const mayDrop = group.mayDrop();
+    open = open.filter(({ duty, server, start }) => !duty.isMet(pairOf(server), start, mayDrop));
     if (open.length === 0) return 'followed';
     if (disturbances.isStruck(first.atMs, atMs) || atMs - movedMs > AT_REST_MS) return 'unknown';
     if (movedMs - first.atMs > stallLimitOf(group.stream, limits)) {
-      const failed = open.filter(({ duty, server, start }) =>
-        duty.isFailed(followers.get(server)!, start),
-      );
+      const failed = open.filter(({ duty, server, start }) => duty.isFailed(pairOf(server), start));
       return stallOf(group, failed, movedMs - first.atMs) ?? 'unknown';
     }
     const next = (await passes(everyMs, signal)) ? await lookAt(group, inventory) : null;

@@ -12,6 +12,8 @@ export interface ReplicaGroup {
   /** As its leader sees it. Without an answer, it has none. */
   readonly placement: () => Promise<Placement>;
   readonly stepDown: () => Promise<void>;
+  /** Whether its leader can have forgotten a pending message without telling its followers. */
+  readonly mayDrop: () => boolean;
 }
 
 export function groupsOf(streams: readonly TestedStream[], admin: JetStreamAdmin): ReplicaGroup[] {
@@ -22,12 +24,14 @@ export function groupsOf(streams: readonly TestedStream[], admin: JetStreamAdmin
       consumer: null,
       placement: () => placementIn(admin.streamInfo(stream.name)),
       stepDown: () => admin.stepDown(stream.name, null),
+      mayDrop: () => false,
     },
-    ...stream.consumers.map(({ name }) => ({
+    ...stream.consumers.map((consumer) => ({
       stream,
-      consumer: name,
-      placement: () => placementIn(admin.consumerInfo(stream.name, name)),
-      stepDown: () => admin.stepDownConsumer(stream.name, name),
+      consumer: consumer.name,
+      placement: () => placementIn(admin.consumerInfo(stream.name, consumer.name)),
+      stepDown: () => admin.stepDownConsumer(stream.name, consumer.name),
+      mayDrop: () => consumer.mayDrop,
     })),
   ]);
 }

@@ -69,7 +69,8 @@ export const RETURNS = 'lasting removals';
 export const UNCONFIRMED = 'a difference in one reading';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
-export const MIXED_LEADER = 'a leader of the new version between two upgrades';
+export const NEW_LEADER = 'a leader of the new version between two upgrades';
+export const OLD_LEADER = 'a leader of the old version between two upgrades';
 export const OUTAGES = {
   none: 'work without one replica',
   leader: 'work without the leader',
@@ -78,12 +79,20 @@ export const OUTAGES = {
 } as const;
 const FOLLOWERS_CONTENT = 'the content of the followers';
 /** A run with one replica names none of these, and does not test them either. */
-const OF_REPLICAS = [DEPOSING, OUTAGES.none, OUTAGES.leader, FOLLOWERS_CONTENT, MIXED_LEADER];
+const OF_REPLICAS = [
+  DEPOSING,
+  OUTAGES.none,
+  OUTAGES.leader,
+  FOLLOWERS_CONTENT,
+  NEW_LEADER,
+  OLD_LEADER,
+];
 export const UNFINISHED_SCALING = 'finished scaling';
 /** The same for a run without the fault. */
 const NEED_A_FAULT = new Map([
   [MIXED_KINDS, 'upgrade'],
-  [MIXED_LEADER, 'upgrade'],
+  [NEW_LEADER, 'upgrade'],
+  [OLD_LEADER, 'upgrade'],
   [DEPARTED, 'scaling'],
   [UNFINISHED_SCALING, 'scaling'],
 ]);
@@ -118,7 +127,8 @@ const REMARKS = new Map([
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed or fell behind without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
-  [MIXED_LEADER, ' (in the stream or a consumer, none led old servers to the end of a wait)'],
+  [NEW_LEADER, ' (in the stream or a consumer, none needed old servers to the end of a wait)'],
+  [OLD_LEADER, ' (in the stream or a consumer, none needed new servers to the end of a wait)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
@@ -184,7 +194,8 @@ const CHECKS: readonly string[] = [
   ...Object.values(SKIPPABLE),
   MARKER_EXPIRY,
   MIXED_KINDS,
-  MIXED_LEADER,
+  NEW_LEADER,
+  OLD_LEADER,
   CHANGED_BLOCKS,
   BACKLOG,
   FOLLOWERS_BACKLOG,

@@ -724,14 +724,18 @@ export class TestedConsumer implements Client, Changeable {
     return null;
   }
 
+  /** A leader drops a message that is removed or used up, and does not tell its followers. */
+  get mayDrop(): boolean {
+    return this.#context.mayLackMessages() || this.#limitsDeliveries;
+  }
+
   /** What its replicas lack. Their states can be compared only when it has no work left. */
   async #replicas(held: Seen['held'], info: Json): Promise<Obstacle[]> {
     const [waiting, unacked] = workOf(info);
     // Its count of waiting messages may be wrong.
     const isIdle = unacked === 0 && (waiting === 0 || this.#owedOf(held).length === 0);
     const behind = await this.#group.behind(info);
-    // A leader drops a message that is removed or used up, and does not tell its followers.
-    const mayDrop = this.#context.mayLackMessages() || this.#limitsDeliveries;
+    const { mayDrop } = this;
     const unknownTo = (state: ReplicaState): number =>
       this.#deliveries.unknownTo(state, mayDrop, stateOf(info));
     const states =

@@ -305,6 +305,7 @@ describe('not tested', () => {
 
 it.each([
   ['a leader of the new version between two upgrades', 'upgrade'],
+  ['a leader of the old version between two upgrades', 'upgrade'],
   ['some kinds of request between two upgrades', 'upgrade'],
   ['finished scaling', 'scaling'],
   ['the content of former replicas', 'scaling'],

@@ -12,11 +12,13 @@ interface Options {
   readonly consumer?: string | null;
   readonly struckAfterMs?: number;
   readonly hasFollowerStates?: boolean;
+  readonly mayDrop?: boolean;
   /** Both are those of the last follower. */
   readonly lag?: Course;
   readonly pending?: Course;
 }
 
+const MISSED = 'n3 missed acknowledgements';
 const steady: Course = (seconds) => 1_000 + 100 * seconds;
 const still: Course = () => 900;
 
@@ -53,6 +55,7 @@ async function outcomeOf(
       return Promise.resolve({ leader: names[0]!, followers });
     },
     stepDown: () => Promise.resolve(),
+    mayDrop: () => last.mayDrop === true,
   };
   const setting = {
     inventory: { infosOf, hasFollowerStates },
@@ -85,8 +88,11 @@ describe('a follower between two upgrades', () => {
   it.each<[Options, string[]]>([
     [{ lag: steady }, ['n3 was not heard']],
     [{ lag: (seconds) => (seconds < 20 ? 9 : 8) }, []],
-    [{ consumer: 'books', pending: steady }, ['n3 took no acknowledgements']],
-    [{ consumer: 'books', pending: (seconds) => 500 + 10 * seconds }, []],
+    [{ consumer: 'books', pending: steady, mayDrop: true }, [MISSED]],
+    [{ consumer: 'books', pending: (seconds) => 500 + 10 * seconds, mayDrop: true }, []],
+    [{ consumer: 'books', pending: (seconds) => 500 + 10 * seconds }, [MISSED]],
+    [{ consumer: 'books', pending: (seconds) => (seconds < 9 ? 3 : 0) }, []],
+    [{ consumer: 'books', pending: () => 1 }, [MIXED_WORK]],
   ])('that keeps up, with %j, gives %j', async (options, texts) => {
     expect(await outcomeOf([steady, steady, steady], options)).toEqual(
       texts.map((text): unknown => expect.stringContaining(text)),
@@ -99,6 +105,16 @@ describe('a follower between two upgrades', () => {
     ['its server stops answering', steady, (seconds) => (seconds < 10 ? 900 : null)],
   ])('is named if %s', async (_, leader, follower) => {
     expect(await outcomeOf([leader, leader, follower])).toEqual([MIXED_WORK]);
+  });
+
+  it.each([true, false])('is behind if it misses one ack a second (drops: %s)', async (mayDrop) => {
+    const slow: Course = (seconds) => 10 + seconds;
+    const outcome = await outcomeOf([slow, slow, slow], {
+      consumer: 'books',
+      pending: slow,
+      mayDrop,
+    });
+    expect(outcome).toEqual([expect.stringContaining(MISSED)]);
   });
 
   it('is not blamed for another fault', async () => {

@@ -3,11 +3,12 @@ import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { MixedLeaders } from '../../../src/qualify/mixed-leaders.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
-import { MIXED_LEADER } from '../../../src/qualify/untested.js';
+import { NEW_LEADER, OLD_LEADER } from '../../../src/qualify/untested.js';
 
 /** The numbers of its servers, the leader's first. Empty: it gives no answer. */
 type Group = string;
 
+const BOTH = [NEW_LEADER, OLD_LEADER];
 const { signal } = new AbortController();
 
 /** A leader that steps down hands over to the next server of its group. */
@@ -50,16 +51,17 @@ function clusterOf(ofStream: Group, ofConsumer: Group) {
 
 describe('a pass', () => {
   // The servers are upgraded in the order of their numbers.
-  it.each<[string[], boolean]>([
-    [['312 132', '213 312'], false],
-    [['213 132', '312 132'], true],
-    [['132 312', '132 312'], true],
-    [[' 132'], true],
-    [['132 3'], false],
-    [['312 312', '312 312', '123 123'], true],
-    [['3 3'], false],
-    [['312 132', '3 132'], true],
-  ])('names a stream and a consumer with the groups %j: %s', async (waits, isNamed) => {
+  it.each<[string[], string[]]>([
+    [['123 132', '312 321'], []],
+    [['123 132', '312 132'], [OLD_LEADER]],
+    [['213 132', '312 312'], [NEW_LEADER]],
+    [['312 312', '123 123'], BOTH],
+    [[' 132'], BOTH],
+    [['132 3', '312 3'], []],
+    [['312 312', '312 312', '123 123'], [NEW_LEADER]],
+    [['3 3'], []],
+    [['132 132', '3 312'], [OLD_LEADER]],
+  ])('names for a stream and a consumer with the groups %j: %j', async (waits, topics) => {
     const pairs = waits.map((each) => each.split(' ') as [Group, Group]);
     const { groups, stream, leaders } = clusterOf(...pairs[0]!);
     for (const [at, [ofStream, ofConsumer]] of pairs.entries()) {
@@ -67,24 +69,29 @@ describe('a pass', () => {
       await leaders.look(['n1', 'n2', 'n3'].slice(0, at + 1));
     }
     leaders.noteUnmet();
-    expect([...new Set(stream.untested)]).toEqual(isNamed ? [MIXED_LEADER] : []);
+    expect([...new Set(stream.untested)]).toEqual(topics);
   });
 
   it('names it after a single upgrade', () => {
     const { stream, leaders } = clusterOf('312', '312');
     leaders.noteUnmet();
-    expect(stream.untested).toContain(MIXED_LEADER);
+    expect([...new Set(stream.untested)]).toEqual(BOTH);
   });
 });
 
-describe('an old leader', () => {
+describe('a leader', () => {
   it.each<[Group, string[], boolean, Group]>([
-    ['312', ['n1', 'n2'], true, '123'],
-    ['312', ['n1', 'n2'], false, '123'],
-    ['321', ['n1'], true, '132'],
-    ['321', ['n1'], false, '321'],
+    ['321', ['n1'], false, '132'],
+    ['132', ['n1'], false, '132'],
+    ['123', ['n1', 'n2'], false, '312'],
+    ['312', ['n1', 'n2'], true, '312'],
     ['345', ['n1', 'n2'], true, '345'],
-    ['132', ['n1', 'n2'], true, '132'],
+    ['13', ['n1'], false, '31'],
+    ['54321', ['n1'], false, '54321'],
+    ['54321', ['n1'], true, '15432'],
+    ['54321', ['n1', 'n2'], false, '21543'],
+    ['12345', ['n1', 'n2', 'n3'], false, '12345'],
+    ['12345', ['n1', 'n2', 'n3', 'n4'], false, '51234'],
   ])('of %s with %j upgraded, before the last upgrade: %s, makes %s', async (...row) => {
     const [before, upgraded, isLast, after] = row;
     const { groups, move, disturbances } = clusterOf(before, before);
@@ -97,7 +104,7 @@ describe('an old leader', () => {
     const { stream, move, disturbances } = clusterOf('312', '123');
     disturbances.upset('freeze', 0, true);
     expect(await move(['n1', 'n2'], true)).toBe(false);
-    expect(stream.untested).toEqual([MIXED_LEADER]);
+    expect(stream.untested).toContain(OLD_LEADER);
   });
 
   it('stays while its stream does not work', async () => {
@@ -107,9 +114,9 @@ describe('an old leader', () => {
   });
 
   it('that refuses to step down is named', async () => {
-    const { stream, admin, move } = clusterOf('312', '123');
+    const { stream, admin, move } = clusterOf('123', '312');
     admin.stepDown.mockRejectedValue(new Error('refused'));
     await move(['n1', 'n2'], true, 5);
-    expect(stream.untested).toEqual([MIXED_LEADER]);
+    expect(stream.untested).toContain(OLD_LEADER);
   });
 });
