@@ -15,6 +15,8 @@ import { ownSubject, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const SECONDS = [1, 2, 4];
+/** These outlast a restart. Nothing waits for their end, but it counts if the run lasts that long. */
+const MEDIUM_SECONDS = [10, 30];
 const LONG_SECONDS = 1_000_000;
 /** Servers raise a message's time to that of their delete markers, unless a subject keeps only one message. */
 const MARKER_NS_MAX = 30e9;
@@ -41,7 +43,7 @@ class TimeToLive implements Client {
   confirmed = 0;
   readonly load = { everyMs: 300, atOnce: 1, step: () => this.#step(), kind: () => this.#kind };
   readonly #context: Context;
-  /** The messages that expire during the run, with their seconds. */
+  /** The messages that can expire during the run, with their seconds. */
   readonly #shortLived = new Map<Published | null, number>();
   readonly #seconds: Deck<number>;
   #kind: string | undefined;
@@ -54,7 +56,7 @@ class TimeToLive implements Client {
 
   constructor(context: Context) {
     this.#context = context;
-    this.#seconds = new Deck(context.prng, [...SECONDS, LONG_SECONDS]);
+    this.#seconds = new Deck(context.prng, [...SECONDS, ...MEDIUM_SECONDS, LONG_SECONDS]);
   }
 
   get untested(): string[] {
@@ -69,7 +71,9 @@ class TimeToLive implements Client {
   }
 
   isSpent(_seq: number, message: Published): boolean {
-    return this.#shortLived.has(message);
+    const seconds = this.#shortLived.get(message);
+    if (seconds === undefined) return false;
+    return SECONDS.includes(seconds) || message.sentMs + 1_000 * seconds < Date.now();
   }
 
   overdueMs(message: Published): number {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { createPrng } from '../../../../src/base/prng.js';
 import { EXPIRY_GRACE_MS } from '../../../../src/qualify/limits.js';
 import { EXPECTED_REVISION } from '../../../../src/qualify/publisher.js';
-import { Ledger } from '../../../../src/qualify/ledger.js';
+import { Ledger, TTL_HEADER, type Published } from '../../../../src/qualify/ledger.js';
 import { compareAndSet } from '../../../../src/qualify/workloads/compare-and-set.js';
 import { excludes } from '../../../../src/qualify/workloads/rules.js';
 import { timeToLive } from '../../../../src/qualify/workloads/time-to-live.js';
@@ -86,6 +86,25 @@ it.each([
     markers: new Map(timesMs.map((storedMs, at) => [7 + at, { subject: lone!.subject, storedMs }])),
   });
   expect(client.untested).toEqual(isTested ? [] : ['the expiry of delete markers']);
+});
+
+it.each([
+  [0, ['1s', '2s', '4s']],
+  [11_000, ['1s', '2s', '4s', '10s']],
+  [31_000, ['1s', '2s', '4s', '10s', '30s']],
+])('after %i ms, the messages of %j have to go', async (ageMs, times) => {
+  const context = contextOf({});
+  Object.assign(context.disturbances, { areOn: true });
+  const sent = new Map<string | undefined, Published>();
+  const send = (to: string, headers: Record<string, string>): object => {
+    const message = context.ledger.add(to, 16, Date.now() - ageMs);
+    sent.set(headers[TTL_HEADER], message);
+    return { message, failure: null };
+  };
+  const client = timeToLive.clientOf({ ...context, publisher: { send } } as unknown as Context);
+  for (let step = 0; step < 7; step++) await client.load!.step();
+  const spent = [...sent].flatMap(([time, message]) => (client.isSpent!(1, message) ? time : []));
+  expect(new Set(spent)).toEqual(new Set(times));
 });
 
 it('its sequence never held a message of a client', () => {
