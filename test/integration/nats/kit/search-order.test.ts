@@ -86,6 +86,21 @@ onServers('the order and the pace of a test', () => {
       await withNats(test, searches.onOneServer());
     });
 
+    it.each([true, false])('a pass names a settled() between messages: %s', async (waits) => {
+      const test: SearchedTest = async ({ nats }) => {
+        const stream = await nats.stream(JOBS);
+        const env = { BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await stream.publish(jobs(3));
+        if (waits) await nats.settled();
+        await stream.publish(jobs(2));
+        await nats.settled();
+      };
+      const { verdict, notTested } = await searches.search(test, { only: ['killAfterAck'] });
+      expect(verdict).toBe('ok');
+      expect(notTested.join().includes('a message of JOBS that overtakes one')).toBe(waits);
+    });
+
     it('a pass names the replies that a service leaves to a stream', async () => {
       const test: SearchedTest = async ({ nats }) => {
         await nats.stream(JOBS);
