@@ -1,5 +1,5 @@
 /**
- * Publishes every third message with `Nats-Rollup: sub`. A rollup removes the earlier messages of
+ * Publishes a message with `Nats-Rollup: sub` after a few plain ones. A rollup removes the earlier messages of
  * its subject from every replica, and nothing else. It would also hide an earlier rollup that did
  * not, so the subject changes often.
  */
@@ -13,6 +13,8 @@ import type { Client, Context, Seen, Workload } from './workload.js';
 
 const OLD_SUBJECTS = ['rollup', 'rollupb'];
 const PLAIN_MESSAGES = 2;
+/** During the faults, one subject in four gets more, as a key with a long history has. */
+const LONG_HISTORY = { oneIn: 4, messages: 12 };
 /** Every second subject gets a single one. */
 const ROLLUPS_PER_SUBJECT = 1.5;
 
@@ -108,7 +110,9 @@ class Rollups implements Client {
     const isOld = old !== undefined;
     const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT) + this.#failed;
     const subject = old ?? ownSubject(configs()[0]!, `rollup${nth}`)!;
-    for (let left = isOld ? 0 : PLAIN_MESSAGES; left > 0; left--) {
+    const isLong = disturbances.areOn && nth % LONG_HISTORY.oneIn === 1;
+    const plain = isLong ? LONG_HISTORY.messages : PLAIN_MESSAGES;
+    for (let left = isOld ? 0 : plain; left > 0; left--) {
       const { failure } = await publisher.send(subject, {});
       if (failure !== null) return failure;
     }

@@ -35,3 +35,16 @@ it.each([
     expect([...refused, ...taken].slice(1, 3).indexOf(refused[0]!)).toBe(turn);
   },
 );
+
+it('one subject in four has a long history before its rollup', async () => {
+  const histories = new Map<string, number>();
+  const send = (subject: string, headers: object): object => {
+    if (!('Nats-Rollup' in headers)) histories.set(subject, (histories.get(subject) ?? 0) + 1);
+    return { message: { subject }, failure: null };
+  };
+  const configs = (): object[] => [{ name: 'S', subjects: ['s.*'] }];
+  const context = { configs, disturbances: { areOn: true }, publisher: { send } };
+  const { step } = rollups.clientOf(context as unknown as Context).load!;
+  for (let count = 0; count < 6; count++) await step();
+  expect([...histories.values()]).toEqual([1, 1, 4, 12, 4, 2]);
+});
