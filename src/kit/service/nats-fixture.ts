@@ -300,8 +300,6 @@ export class NatsFixture implements AsyncDisposable {
       busyWith: () => this.#busyWith(),
       consumer: ({ stream, name }) => this.#stream(stream).consumer(name),
     };
-    const { settledAfter, sentByTest } = this.parts.traffic;
-    if (sentByTest <= STEPS_MAX) settledAfter.add(sentByTest);
     this.#settling++;
     const settling = settle(test, options).finally(() => this.#settling--);
     return this.parts.waits.add('settled', settling.then(this.onSettled));

@@ -892,7 +892,7 @@ it.each([
 it.each([
   ['one key', () => '$KV.lease.leader', [1, 2]],
   ['a key each', (at: number) => `$KV.members.${at}`, [1, 2]],
-  ['no key', () => 'out.a', []],
+  ['to a stream', () => 'out.a', [1, 2]],
 ])('the standbys of two instances that finish messages and write %s', (_, keyOf, nths) => {
   const baseline = baselineOf(
     work([20, 20], 'serial', () => 0),

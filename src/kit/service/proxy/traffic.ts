@@ -143,8 +143,6 @@ export class Traffic {
   readonly sends: string[] = [];
   /** The numbers of those that ended a list. */
   readonly listEnds = new Set<number>();
-  /** The numbers of those after which the test has called `settled()`. */
-  readonly settledAfter = new Set<number>();
   /** By label: the `sentAs` of the steps about a stored message. */
   readonly sentAs = new Map<string, number>();
   /** The names of the consumers that delivered in the trial without a fault; null: there was none before. */

@@ -76,8 +76,6 @@ export interface Baseline {
   readonly sends: readonly string[];
   /** The numbers of those that ended a list. No fault lets one of them through. */
   readonly listEnds?: ReadonlySet<number>;
-  /** The numbers of those after which it called `settled()`. */
-  readonly settledAfter?: ReadonlySet<number>;
   /** The longest time from the delivery of a message, or the end of the one before, to its end. */
   readonly slowestHandlerMs: number;
   /** After this silence the test takes a service for done. */
@@ -176,12 +174,12 @@ export async function observeBaseline(
       advisories: [...new Set(patterns.filter(isAdvisory))],
     };
   });
-  const { sentByTest, sentSingly, sends, listEnds, settledAfter, isOpaque, steps } = traffic;
+  const { sentByTest, sentSingly, sends, listEnds, isOpaque, steps } = traffic;
   const handlersMs = steps.map(({ handling, atMs }) =>
     handling === undefined ? 0 : (handling.workMs ?? atMs - handling.receivedMs),
   );
   return {
-    ...{ services, sentByTest, sentSingly, sends, listEnds, settledAfter, elapsedMs, isOpaque },
+    ...{ services, sentByTest, sentSingly, sends, listEnds, elapsedMs, isOpaque },
     quietMs: traffic.quietMs ?? QUIET_MS,
     heartbeats: [...traffic.heartbeats],
     paced: null,

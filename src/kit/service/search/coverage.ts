@@ -35,7 +35,6 @@ import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import { QUICK_MS, type Goal, type Point } from './goal.js';
 import type { Miss } from './injection.js';
 import { killGaps, killLags } from './kill-gaps.js';
-import { overtakingLeftOut } from './overtaking.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
 import { pointText } from './point-text.js';
 import { mixedPublishes, untimedRelays, unwokenRelays } from './publish-sites.js';
@@ -180,7 +179,6 @@ export class Coverage {
       ...streamedResponses(this.#baseline),
       ...repliesInParts(this.#baseline),
       ...forwardedRequests(this.#baseline),
-      ...overtakingLeftOut(this.#baseline),
       ...killGaps(this.#results),
       ...unansweredDeliveries(this.#baseline),
       ...this.#services.flatMap(unusedSources),

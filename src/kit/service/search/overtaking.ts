@@ -1,6 +1,5 @@
 /** A redelivery can undo the message that followed it, as "created" does after "deleted". */
-import { groupBy, maxOf, minOf } from '../../../base/collections.js';
-import { listed } from '../../../base/text.js';
+import { groupBy } from '../../../base/collections.js';
 import type { Baseline } from './baseline.js';
 import type { ServiceFault } from './fault-point.js';
 import type { Goal } from './goal.js';
@@ -63,28 +62,4 @@ export function overtakenGoals(
       points: [{ ...goal.points[0], ...changes }],
       isRepeat: true,
     }));
-}
-
-/** `settled()` waits for each redelivery, so no later message can overtake one. */
-export function overtakingLeftOut({
-  services,
-  sends,
-  settledAfter = new Set(),
-}: Baseline): string[] {
-  const numberOf = numbersOf(services, sends);
-  const streams = services.flatMap(({ steps }) => {
-    const acks = steps.filter(({ kind }) => kind === 'ack');
-    return [...groupBy(acks, ({ stream }) => stream!)].flatMap(([stream, own]) => {
-      const numbers = own.flatMap((step) => numberOf(step) ?? []);
-      // lockstep cannot number what another service has passed on.
-      const [first, last] =
-        numbers.length > 0 ? [minOf(numbers), maxOf(numbers)] : [1, sends.length];
-      return [...settledAfter].some((each) => first <= each && each < last) ? stream : [];
-    });
-  });
-  return streams.length === 0
-    ? []
-    : [
-        `a message of ${listed([...new Set(streams)])} that overtakes one from before a settled() (search also without the calls between your messages)`,
-      ];
 }

@@ -1,6 +1,5 @@
 /** Finds the instance that stands by while another does the work. It may still answer health checks, or watch a lease. */
 import { groupBy } from '../../../base/collections.js';
-import { KEY_PREFIX } from '../heartbeats.js';
 import { INPUTS, type TimedStep } from '../proxy/traffic.js';
 import { sourceNameOf } from './recovery.js';
 
@@ -18,11 +17,6 @@ export function standbyAmong(names: readonly string[], steps: readonly TimedStep
   const lacks = (name: string, work: readonly TimedStep[]): boolean =>
     work.length > 0 && work.every(({ service }) => service !== name);
   return names.findIndex((name) => [finishing, ...kinds].some((work) => lacks(name, work))) + 1;
-}
-
-/** Whether an instance writes a key of a bucket, as it would for a lease. */
-export function writesAKey(steps: readonly TimedStep[]): boolean {
-  return steps.some(({ kind, subject }) => kind === 'publish' && subject.startsWith(KEY_PREFIX));
 }
 
 /** Returns whether several instances have had the kind of work of a step. */

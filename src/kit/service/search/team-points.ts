@@ -7,7 +7,7 @@ import type { FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutsideHandlers } from './faults.js';
 import type { Goal, Point } from './goal.js';
 import { inputAt } from './holds.js';
-import { sharedWorkRule, writesAKey } from './standby.js';
+import { sharedWorkRule } from './standby.js';
 
 const STANDBYS_MAX = 3;
 
@@ -60,11 +60,10 @@ export function standbyGoals(
   });
 }
 
-/** The instances that may stand by, from 1. If none finishes a message, or all do beside a lease, nothing need show which one leads. */
+/** The instances that may stand by, from 1. Their lease can be anywhere, so nothing need show which one leads. */
 export function standbysOf({ hasSiblings, standby = 0, steps }: KnownService): number[] {
   if (hasSiblings) return [];
   if (standby > 0) return [standby];
-  if (steps.some(({ handling }) => handling !== undefined) && !writesAKey(steps)) return [];
   // One that begins when the first is done, as to rebuild a view, gets no later work.
   const last = steps.findLastIndex(({ service }) => service === steps[0]!.service);
   const { size } = new Set(steps.slice(0, last + 1).map(({ service }) => service));
