@@ -130,7 +130,11 @@ function withAbandoned(
 }
 
 /** The same for the messages of one consumer or subscription. */
-export function sourceKey({ stream, consumer, subscription = '' }: Step): string {
+export function sourceKey({
+  stream,
+  consumer,
+  subscription = '',
+}: Pick<Step, 'stream' | 'consumer' | 'subscription'>): string {
   return stream === undefined ? subscription : `${stream} ${consumer ?? ''}`;
 }
 

@@ -42,6 +42,7 @@ import {
   type Proof,
 } from './injection.js';
 import { LagMeter } from './lag.js';
+import { bringsBack, overtakingOf } from './overtaking.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
 import { isDurableIn } from './sites.js';
@@ -87,7 +88,7 @@ export class ArmedFault {
   readonly #gate = new Gate();
   readonly #help: Help;
   /** Situations that its recovery has not made. */
-  readonly #unmet: string[] = [];
+  readonly #unmet = new Set<string>();
   readonly #idleWait: IdleWait;
   /** Null: the fault does not race with the service. */
   readonly #lag: LagMeter | null;
@@ -346,8 +347,19 @@ export class ArmedFault {
     this.recovery.add(step);
     this.circumstances.add(step);
     if (this.#state === 'injecting') this.#seeStep?.(step);
+    if (this.#comesBeforeLaterOnes(step)) this.#unmet.add(overtakingOf(step));
     // A heartbeat would never let the services look idle.
     if (step.kind !== 'publish' && step.kind !== 'publishAck') this.#trigger.noteWork();
+  }
+
+  /** Whether a message comes again after a kill, while the test waits before it sends more. */
+  #comesBeforeLaterOnes(step: Step): boolean {
+    const { parts, sending } = this.#target;
+    const { fault, dueAtStart = false } = this.#point;
+    const isWaiting =
+      parts.traffic.sentByTest < (this.#expected?.sentByTest ?? 0) && sending() === 0;
+    if (!isWaiting || dueAtStart || !leavesMessage(fault)) return false;
+    return bringsBack(step, [...this.circumstances.inHand, ...(this.step ? [this.step] : [])]);
   }
 
   /** A fault on a frame takes effect before the first `await`, so before the frame is forwarded. */
@@ -454,7 +466,7 @@ export class ArmedFault {
     const workAlone = await leaveAlone(on, isBack, hasTheRest);
     // The wait for its siblings is not its own.
     const waitedMs = recovery.workedMs === null ? Date.now() - fromMs : 0;
-    if (this.#help.limitMs > 0 && waitedMs > UNTIMED_MS_MAX) this.#unmet.push(UNTIMED);
+    if (this.#help.limitMs > 0 && waitedMs > UNTIMED_MS_MAX) this.#unmet.add(UNTIMED);
     this.#end(endedMs + waitedMs);
     this.#state = 'alone';
     // Until then the test has no work for it, because `onReady` holds the test back.

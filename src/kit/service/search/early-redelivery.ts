@@ -40,6 +40,8 @@ export interface RedeliveryRules {
   readonly isAmidFault: () => boolean;
   /** Whether a consumer of this stream has to do without help for now. */
   readonly isOnItsOwn: (stream: string, isCumulative: boolean) => boolean;
+  /** Told of a consumer that is helped although newer messages wait for it. */
+  readonly onBacklog: (consumer: ListedConsumer) => void;
   /** Told why a message keeps its wait; null: none does. */
   readonly onWait: ((reason: string) => void) | null;
 }
@@ -58,6 +60,7 @@ export async function redeliverEarly(
     isFed,
     isAmidFault,
     isOnItsOwn,
+    onBacklog,
     onWait,
   }: RedeliveryRules,
 ): Promise<void> {
@@ -127,6 +130,7 @@ export async function redeliverEarly(
           onWait?.(reason);
           continue;
         }
+        if (numberOf(info['num_pending']) > 0) onBacklog(consumer);
         record.hastened.add(seq, seq);
         askedMs.set(key, Date.now());
         // The server ignores a sequence that is not pending. Upstream: consumer.go, processNak.

@@ -1,9 +1,10 @@
 /** Decides from when on lockstep shortens the ack wait during and after one fault. */
+import { groupBy } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { sourceKey } from '../proxy/in-hand.js';
-import type { Step } from '../proxy/traffic.js';
+import type { Step, TimedStep } from '../proxy/traffic.js';
 import type { Circumstances } from './circumstances.js';
 import { redeliverEarly } from './early-redelivery.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
@@ -37,6 +38,8 @@ interface Helped {
 /** @internal */
 export class Help {
   readonly #helped: Helped;
+  /** The keys of the consumers that had newer messages when they got help. */
+  readonly #backlogged = new Set<string>();
   #hasBegun = false;
   #isEarly = false;
 
@@ -61,7 +64,7 @@ export class Help {
     const last = this.#withoutNewWork;
     return (
       last &&
-      `only a redelivery followed; send one more message on ${plain(last.subject)} at the end of the test`
+      `only a redelivery followed; let the test send one more message on ${plain(last.subject)} before it waits for that`
     );
   }
 
@@ -85,6 +88,7 @@ export class Help {
       isFed: (stream) => this.#isFed(stream),
       isAmidFault: () => point.fault === 'rollingRestart' && recovery.endedMs === Infinity,
       isOnItsOwn: (stream, isCumulative) => this.#isOnItsOwn(stream, isCumulative),
+      onBacklog: ({ stream, name }) => this.#backlogged.add(sourceKey({ stream, consumer: name })),
       onWait: redelivery === 'early' ? null : (reason) => void (circumstances.remark = reason),
     });
   }
@@ -98,11 +102,15 @@ export class Help {
   /** A step of a slow source, if each of those had nothing to deliver but what lockstep asked for. */
   get #withoutNewWork(): Step | null {
     const { recovery, target, circumstances } = this.#helped;
+    const helped = groupBy(circumstances.earlyDeliveries, sourceKey);
+    // A test may have waited for that redelivery before it sent more.
+    const isInTime = (step: TimedStep): boolean =>
+      this.#backlogged.has(sourceKey(step)) ||
+      step.atMs <= (helped.get(sourceKey(step))?.[0]!.atMs ?? Infinity);
     const later = newInputsIn(target.parts.traffic.steps).filter(
-      ({ atMs }) => atMs >= recovery.endedMs,
+      (step) => step.atMs >= recovery.endedMs && isInTime(step),
     );
     const fed = new Set(later.map(sourceKey));
-    const helped = new Set(circumstances.earlyDeliveries.map(sourceKey));
     const slow = recovery.slowerThan(this.limitMs);
     return slow.map(sourceKey).every((key) => helped.has(key) && !fed.has(key)) ? slow[0]! : null;
   }

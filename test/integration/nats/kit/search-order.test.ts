@@ -86,19 +86,36 @@ onServers('the order and the pace of a test', () => {
       await withNats(test, searches.onOneServer());
     });
 
-    it.each([true, false])('a pass names a settled() between messages: %s', async (waits) => {
+    it.each([true, false])('a pass names a wait between messages: %s', async (waits) => {
       const test: SearchedTest = async ({ nats }) => {
         const stream = await nats.stream(JOBS);
         const env = { BOOKS: `${nats.dir}/books` };
         await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
         await stream.publish(jobs(3));
-        if (waits) await nats.settled();
+        if (waits) await stream.consumer('worker').drained();
         await stream.publish(jobs(2));
         await nats.settled();
       };
-      const { verdict, notTested } = await searches.search(test, { only: ['killAfterAck'] });
+      const { verdict, notTested } = await searches.search(test, { only: ['killBeforeAck'] });
       expect(verdict).toBe('ok');
-      expect(notTested.join().includes('a message of JOBS that overtakes one')).toBe(waits);
+      expect(notTested.join().includes('that overtake a redelivery of JOBS')).toBe(waits);
+    });
+
+    it('recoverWithin does not blame a service whose test sent nothing in time', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        nats.arm({ fault: 'killBeforeAck', nth: 1 }, { recoverWithin: '2s' });
+        const stream = await nats.stream(JOBS);
+        const env = { BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        for (const body of ['a', 'b']) {
+          await stream.publish({ subject: 'jobs.a', body });
+          await nats.settled();
+        }
+      };
+      await expect(withNats(test, searches.onOneServer())).rejects.toMatchObject({
+        code: 'undecided',
+        message: expect.stringContaining('one more message on jobs.a before it waits') as unknown,
+      });
     });
 
     it('a pass names the replies that a service leaves to a stream', async () => {

@@ -65,6 +65,7 @@ async function naksFor(
     isFed: () => false,
     isAmidFault: () => true,
     isOnItsOwn: () => false,
+    onBacklog: () => undefined,
     onWait: null,
   });
   return publish.mock.calls.length;

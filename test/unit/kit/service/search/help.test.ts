@@ -58,4 +58,5 @@ it('a late redelivery blames the service only if new work waited for it', () => 
   const repeated = { ...LATE, again: { seq: 1, attempt: 2 } };
   expect(excuseOf([repeated])).toContain('send one more message on in.a');
   expect(excuseOf([repeated, LATE])).toBeNull();
+  expect(excuseOf([repeated, { ...LATE, receivedMs: 5_000, ackedMs: 5_010 }])).not.toBeNull();
 });
