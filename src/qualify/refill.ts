@@ -2,7 +2,6 @@
  * Makes a server change the storage blocks that it has recovered. The load alone neither fills another block,
  * nor removes a message from the middle of a full one.
  */
-import { maxOf } from '../base/collections.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { isInMemory, limitOf, refusingLimits } from './config.js';
 import type { Inventory } from './inventory.js';
@@ -43,8 +42,8 @@ export async function refill(stream: TestedStream, servers: Servers): Promise<vo
   const { filling, untested } = stream;
   if (filling === null) return;
   const inFiles = filling.family.filter(({ config }) => !isInMemory(config));
-  const plan = overwritesOf(stream, inFiles);
-  const unchanged = [];
+  const plan = overwritesOf(stream);
+  const unchanged: TestedStream[] = [];
   for (const each of inFiles)
     if (keptBy(each) < Infinity && !(await willCompact(each, plan, servers))) unchanged.push(each);
   const isRoomy = await hasRoom(filling, servers);
@@ -57,13 +56,12 @@ function keptBy({ revisions }: TestedStream): number {
   return limitOf(revisions.confirmed, 'max_msgs_per_subject');
 }
 
-/** A copy may keep more of each subject than its origin. Only a limited origin has a subject for each large message. */
-function overwritesOf(origin: TestedStream, family: readonly TestedStream[]): Overwrites {
+/** Only a limited origin has a subject for each large message. */
+function overwritesOf(origin: TestedStream): Overwrites {
   const { sent, perBlock } = origin.filling!;
-  const all = sent.filter((_, at) => at % KEPT_ONE_IN > 0);
-  const affordable = family.map(keptBy).filter((kept) => kept * all.length <= OVERWRITES_MAX);
-  const times = maxOf([keptBy(origin), ...affordable]);
-  return { replaced: all.slice(0, OVERWRITES_MAX / times), times, perBlock };
+  const times = keptBy(origin);
+  const replaced = sent.filter((_, at) => at % KEPT_ONE_IN > 0).slice(0, OVERWRITES_MAX / times);
+  return { replaced, times, perBlock };
 }
 
 /** False: not all were stored. */
@@ -87,7 +85,10 @@ async function hasRoom({ family }: Filling, { inventory }: Servers): Promise<boo
   return (await inventory.storageShare().catch(() => 1)) <= STORAGE_SHARE_MAX;
 }
 
-/** Whether these messages still make up most of a full block. Compression leaves too little of them. */
+/**
+ * Whether these messages still make up most of a full block. Compression leaves too little of them,
+ * and a copy with a higher limit may miss the further messages that would replace them.
+ */
 async function willCompact(
   stream: TestedStream,
   { replaced, times, perBlock }: Overwrites,

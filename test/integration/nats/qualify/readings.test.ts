@@ -181,8 +181,8 @@ onServers('the readings of a stream', () => {
       { config: { name: 'KEYS', subjects: ['keys.>'], max_msgs_per_subject: 2 } },
       { config: { name: 'FULL', max_msgs: 9_000, discard: 'new' } },
       { config: { name: 'GONE', subjects: ['gone.>'], max_msgs_per_subject: 1, max_msgs: 20 } },
-      { config: { name: 'MORE', mirror: { name: 'KEYS' }, max_msgs_per_subject: 4 } },
-      { config: { name: 'MANY', mirror: { name: 'KEYS' }, max_msgs_per_subject: 1_000 } },
+      { config: { name: 'FEWER', mirror: { name: 'KEYS' }, max_msgs_per_subject: 1 } },
+      { config: { name: 'MORE', mirror: { name: 'KEYS' }, max_msgs_per_subject: 3 } },
     ];
     const tails = vi.spyOn(StreamWatch.prototype, 'tail');
     const fills = vi.spyOn(Publisher.prototype, 'fill');
@@ -209,7 +209,7 @@ onServers('the readings of a stream', () => {
     expect(first.at(-1)).toBeLessThan(first[0]! / 2);
     expect(sizes.has('3.blk')).toBe(true);
     const named = [...untested].filter(([, topics]) => topics.includes(CHANGED_BLOCKS));
-    expect(named.map(([name]) => name)).toEqual(['FULL', 'GONE', 'MANY']);
+    expect(named.map(([name]) => name)).toEqual(['FULL', 'GONE', 'MORE']);
   });
 
   it('count what they had found when a run ends early', async () => {
