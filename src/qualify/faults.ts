@@ -31,6 +31,8 @@ import { untilWorking } from './upgrade-wait.js';
 /** How long a fault that is due waits for its target, and a step-down for another leader. */
 const TARGET_WAIT_MS = 90_000;
 const STEP_MS = 5;
+/** Leaders send a heartbeat each second, so a shorter freeze can go unnoticed. */
+const MISSED_AFTER_MS = 2_000;
 /** A fault without an end of its own lasts for the scenario's duration, and at least this long after the last fault. */
 const OPEN_ENDED_MIN_MS = 2_000;
 
@@ -56,6 +58,8 @@ export interface FaultOutcome {
   reason: string | null;
   /** For a freeze or a partition: the streams whose leader it cut off until they had another. */
   deposed?: readonly string[];
+  /** A freeze whose server ended before its peers could miss it. */
+  wasCutShort?: boolean;
   /** An update whose streams had these values already. */
   changedNothing?: boolean;
 }
@@ -364,7 +368,7 @@ export class FaultSchedule {
     for (const progress of this.#progress.values()) {
       const isThawed = progress.outcome.kind === 'freeze' && progress.cutOff.includes(server);
       progress.cutOff = progress.cutOff.filter((each) => each !== server);
-      if (isThawed) this.#end(progress, event.atMs);
+      if (isThawed) this.#thaw(progress, event);
     }
     monitor.erased(server, 'memory');
     const {
@@ -387,7 +391,9 @@ export class FaultSchedule {
     const server = slot === null ? null : bed.serverOf(slot);
     const lane = server ?? outcome.on ?? (links === undefined ? 'cluster' : null);
     const named = links && { links: { ...links, text: withServerNames(links.text) } };
-    onEvent({ ...event, ...named, fault: outcome.kind, slot: lane }, this.#now() - atMs);
+    const isThawed = outcome.deposed !== undefined;
+    if (!isThawed)
+      onEvent({ ...event, ...named, fault: outcome.kind, slot: lane }, this.#now() - atMs);
     if (state === 'healed') {
       progress.overMs ??= atMs;
       this.#end(progress, atMs);
@@ -414,6 +420,17 @@ export class FaultSchedule {
     if (links !== undefined) outcome.links = links.text;
     const roles = progress.roles.get(server ?? '') ?? {};
     Object.assign(outcome, { status: state, atMs: Math.round(atMs), server, roles, reason });
+  }
+
+  /** The process of a frozen server has ended. */
+  #thaw(progress: Progress, { atMs }: Pick<ClusterEvent, 'atMs'>): void {
+    const { outcome } = progress;
+    if (outcome.deposed !== undefined) return;
+    this.#end(progress, atMs);
+    if (outcome.forMs! < MISSED_AFTER_MS) outcome.wasCutShort = true;
+    const { id, server: slot } = outcome;
+    const event = { kind: 'fault', fault: 'freeze', id, slot, state: 'healed' } as const;
+    this.#options.onEvent(event, this.#now() - atMs);
   }
 
   /** A freeze or a partition ends once. For a freeze, the end of its process can come before its own. */

@@ -114,7 +114,7 @@ const REMARKS = new Map([
   [CALM_WORK, ' (it failed, paused or fell behind for a time, without making a stall)'],
   [
     SLOW_FAULT,
-    ` (a fault took more than ${duration(UNSETTLED_MS.after, 0)} to happen, so limits and deliveries were not judged meanwhile)`,
+    ` (a step-down or a scaling took more than ${duration(UNSETTLED_MS.after, 0)}, as it can beside another fault, and limits and deliveries were not judged in that time)`,
   ],
   [
     MARKER_EXPIRY,
@@ -246,7 +246,8 @@ export function untestedOf(
     const { config, consumers } = stream;
     const { name } = config;
     const faults = summary.faults.filter(({ met }) => met.includes(name));
-    const met = new Set(faults.flatMap(({ id }) => topicsOf(planned.get(id)!, config)));
+    const whole = faults.filter(({ wasCutShort }) => wasCutShort !== true);
+    const met = new Set(whole.flatMap(({ id }) => topicsOf(planned.get(id)!, config)));
     const isMoved = ({ name }: { name: string }): boolean =>
       faults.some(({ kind, consumer = name }) => kind === 'consumerStepDown' && consumer === name);
     if (!consumers.every(isMoved)) met.delete('consumerStepDown');

@@ -71,6 +71,20 @@ onServers('the faults of a stream', () => {
     expect(reload!.atMs).toBeGreaterThan(kill!.atMs!);
   });
 
+  it.concurrent('do not count a freeze that a kill has cut short', async () => {
+    const { summary } = await runHarmed({
+      servers: 1,
+      streams: [{ config: { name: 'S' } }],
+      faults: [
+        { id: 'frozen', freeze: 'r1', at: '1ms', for: '5s' },
+        { kill: 'r1', after: 'frozen', delay: '1ms', restartAfter: '1ms' },
+      ],
+    });
+    const { forMs, wasCutShort = false } = summary.faults[0]!;
+    expect(wasCutShort).toBe(forMs! < 2_000);
+    expect(summary.notTestedByStream['S']!.includes('freeze')).toBe(wasCutShort);
+  });
+
   it('keep a killed leader down until the others work', async () => {
     const faults = [{ kill: 'leader', at: '1ms' }];
     const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
