@@ -547,6 +547,8 @@ export class StreamJudge {
       acknowledged,
       unacknowledged: selected.length - acknowledged,
       refusedAsFull: refused.filter(({ response }) => FULL_REFUSAL.test(response)).length,
+      unacknowledgedOfWorkloads: selected.filter(({ seq, headers }) => seq === null && headers)
+        .length,
       servers: reading?.copies.map(({ server }) => server) ?? [],
       matched: reading?.checked.matched ?? 0,
       removedByLimits: reading?.checked.removed ?? 0,

@@ -39,8 +39,10 @@ export interface StreamResult {
   /** Counts of the published messages that the stream selects. */
   readonly acknowledged: number;
   readonly unacknowledged: number;
-  /** Those of them that it refused because it was full. A copy has none. */
+  /** Those of the latter that it refused because it was full. A copy has none. */
   readonly refusedAsFull: number;
+  /** Those of the latter that workloads have sent. They provoke refusals, and ask for no answer within a batch. */
+  readonly unacknowledgedOfWorkloads?: number;
   /** The servers whose copies were read. */
   readonly servers: readonly string[];
   /** Counts of messages, summed over these copies. */

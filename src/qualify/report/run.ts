@@ -167,12 +167,18 @@ function messageLines(streams: readonly StreamResult[]): string[] {
   );
   const unacknowledged = sumOf(published, (stream) => stream.unacknowledged);
   const full = sumOf(published, ({ refusedAsFull }) => refusedAsFull);
+  const provoked = sumOf(published, (stream) => stream.unacknowledgedOfWorkloads ?? 0);
   return [
     `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged` +
       (unacknowledged === 0
         ? ''
         : `; ${grouped(unacknowledged)} more ${unacknowledged === 1 ? 'was' : 'were'} refused or unanswered`) +
       (full === 0 ? '' : `, ${grouped(full)} of them refused as full`),
+    ...(provoked === 0
+      ? []
+      : [
+          `${grouped(provoked)} of those came from workloads, which provoke conflicts and duplicates`,
+        ]),
     `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
       (removed === 0
         ? ''
