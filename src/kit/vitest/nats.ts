@@ -21,6 +21,13 @@ import { watch, watchIn } from './unawaited.js';
 
 type Task = TestContext['task'];
 
+declare module 'vitest' {
+  interface TaskMeta {
+    /** What a fault search did not test, for reporters. */
+    notTested?: readonly string[];
+  }
+}
+
 /** The servers of a file, by the options they were started with. */
 export class ServerPool implements AsyncDisposable {
   readonly #started = new Map<string, Promise<SharedServers>>();
@@ -107,6 +114,7 @@ export async function runSearch(
     { natsOptions, signal },
   );
   const { report, failure } = await search.run();
+  task.meta.notTested = report.notTested;
   if (report.verdict === 'ok') {
     console.log(joinLines(report.lines));
     return;

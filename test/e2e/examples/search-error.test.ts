@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from 'vitest';
+import { ANYTHING_ELSE } from '../../../src/kit/service/search/blind-spots.js';
 import { onServers } from '../../support/nats/runs.js';
 import { UserFolder } from '../../support/user-folder.js';
 
@@ -15,6 +16,10 @@ test.faults('crashes', async ({ nats }) => {
 test.faults('differs', () => {
   expect(['booked']).toEqual(['paid']);
 });`;
+
+const WITHOUT_A_SERVICE = `import { test } from 'lockstep/vitest';
+test.override('natsOptions', { servers: 1 });
+test.faults('does nothing', () => undefined);`;
 
 onServers('examples: a failed search', () => {
   it("shows the test's line, a crash once and as lines, and the diff of a comparison", () => {
@@ -34,5 +39,14 @@ onServers('examples: a failed search', () => {
     expect(printed).toMatch(/4\| +await nats\.service.*\n +\| +\^/);
     expect(printed).toMatch(/7\| +expect\(\['booked'.*\n +\| +\^/);
     expect(printed).toMatch(/^\+ +"booked",$/m);
+  });
+
+  it("gives vitest's JSON reporter what it did not test", async () => {
+    using folder = new UserFolder();
+    writeFileSync(join(folder.path, 'idle.test.ts'), WITHOUT_A_SERVICE);
+    const { testResults } = await folder.play({}, ['idle']);
+    expect(testResults[0]!.assertionResults[0]).toMatchObject({
+      meta: { notTested: expect.arrayContaining([ANYTHING_ELSE]) as unknown },
+    });
   });
 });

@@ -698,7 +698,7 @@ onServers('the faults of the search', () => {
             server: 'leading',
           });
           await testOf({ mistake: '', isPinned: true })(context);
-          expect(context.nats.armed!.proof.text).toMatch(/led worker and it was connected there$/);
+          expect(context.nats.armed!.proof.text).toMatch(/led worker and \w+ was connected there$/);
         },
         { ...searches.onOneServer(), natsOptions: { servers: 3 } },
       ));

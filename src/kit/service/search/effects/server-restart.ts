@@ -53,12 +53,12 @@ export function servedTheService(
     ...(hasOthers ? ["a crash of the leaders of a service's other consumers"] : []),
     ...(hasStayed ? [`a crash of a server to which ${service.group} is not connected`] : []),
   ];
-  const connection = `it was connected ${wasConnected ? 'there' : 'elsewhere'}`;
+  const connection = `${service.group} was connected ${wasConnected ? 'there' : 'elsewhere'}`;
   if (led !== null)
     return proved(`${server} crashed while it led ${plain(led)} and ${connection}`, notTested);
   return wasConnected
     ? proved(`${server} crashed while ${connection}`, notTested)
-    : missed('noEffect', `it did not use ${server}`);
+    : missed('noEffect', `${service.group} did not use ${server}`);
 }
 
 async function crashAndStart(on: Injection): Promise<Restart> {
