@@ -1690,6 +1690,13 @@ describe('the extra points', () => {
     expect(trials.filter(({ goal }) => goal.isExtra === true)).toHaveLength(4);
   });
 
+  it('kill after each ack once more, before the next message that was prefetched', () => {
+    const options = { ...optionsOf('killAfterAck'), extraPoints: 25 };
+    const { trials } = planSearch(baselineOf(work([20, 20], 'serial')), options);
+    const held = trials.filter(({ goal, point }) => goal.isExtra === true && point.hold !== 0);
+    expect(held.map(({ point }) => point.hold)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  });
+
   it('kill an importer at each publish, but no relay that the test may wake', () => {
     const steps = Array.from({ length: 10 }, (_, at): TimedStep => {
       const fields = { label: `out ${at}`, subject: 'in.out', atMs: at };

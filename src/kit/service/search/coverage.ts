@@ -226,7 +226,7 @@ export class Coverage {
     );
   }
 
-  /** Without the extra points, which hold no message back for later work. */
+  /** Without the extra points, which need no later work. */
   get #aimed(): Result[] {
     return this.#results.filter(({ goal }) => goal?.isExtra !== true);
   }

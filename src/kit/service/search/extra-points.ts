@@ -6,10 +6,12 @@ import { groupBy } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
+import type { Baseline, KnownService } from './baseline.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { isTriggeredBy, storedIn } from './frame-points.js';
-import type { Goal, PointFinder } from './goal.js';
+import type { Goal, Point, PointFinder } from './goal.js';
 import { comesAgain, earlyRule, endsAfter } from './publish-sites.js';
+import { numbersOf } from './sends.js';
 import { sitesIn, type Site } from './sites.js';
 
 /** Makes the test of whether a step of one site gets a point. */
@@ -20,6 +22,25 @@ type Setting = Parameters<PointFinder>[0];
 /** At each ack, term or reply. */
 export function atEachEnd(trigger: FaultTrigger): PointFinder {
   return atEach(trigger, () => () => () => true);
+}
+
+/**
+ * The same, and again while the test's later messages wait, if the service had the next one by then. It may have
+ * finished that too, which would hide what it kept of this one only in memory.
+ */
+export function atEachEndAndGap(trigger: FaultTrigger): PointFinder {
+  return ({ baseline }) => {
+    const numberOf = numbersOf(baseline.services, baseline.sends);
+    return baseline.services.flatMap((service) => {
+      const inputs = inputsIn(service.steps);
+      const receivedMs = new Map(inputs.map((step) => [numberOf(step), step.atMs]));
+      return framesOf(trigger, service, baseline).flatMap(({ step, where }) => {
+        const next = (numberOf(step) ?? Infinity) + 1;
+        const hadNext = (receivedMs.get(next) ?? Infinity) <= step.atMs;
+        return (hadNext ? [0, next] : [0]).map((hold) => extraGoal(where, hold));
+      });
+    });
+  };
 }
 
 /** At each publish of a handler. Only the ends of handlers tell those from a relay's, if a service has any. */
@@ -79,23 +100,30 @@ function atEach(
   ruleFor: (steps: readonly TimedStep[], setting: Setting) => Rule,
 ): PointFinder {
   return (setting) =>
-    setting.baseline.services.flatMap(({ name: service, steps }) => {
-      const rule = ruleFor(steps, setting);
-      const frames = steps.filter((step) => isTriggeredBy(trigger, step));
-      return sitesIn(frames, setting.baseline.streams).flatMap((site) => {
-        const isMeant = rule(site);
-        return site.steps.flatMap((step, at): Goal[] =>
-          isMeant(step)
-            ? [
-                {
-                  points: [{ service, ...site.where, nth: site.places[at]!, hold: 0 }],
-                  isExtra: true,
-                },
-              ]
-            : [],
-        );
-      });
-    });
+    setting.baseline.services.flatMap((service) =>
+      framesOf(trigger, service, setting.baseline, ruleFor(service.steps, setting)).map(
+        ({ where }) => extraGoal(where, 0),
+      ),
+    );
+}
+
+function framesOf(
+  trigger: FaultTrigger,
+  { name: service, steps }: KnownService,
+  { streams }: Baseline,
+  rule: Rule = () => () => true,
+): { readonly step: TimedStep; readonly where: Point }[] {
+  const frames = steps.filter((step) => isTriggeredBy(trigger, step));
+  return sitesIn(frames, streams).flatMap((site) => {
+    const isMeant = rule(site);
+    return site.steps.flatMap((step, at) =>
+      isMeant(step) ? { step, where: { service, ...site.where, nth: site.places[at]! } } : [],
+    );
+  });
+}
+
+function extraGoal(where: Point, hold: number): Goal {
+  return { points: [{ ...where, hold }], isExtra: true };
 }
 
 /** Up to `most` for each fault, kind of trial and service. If there are more, they are spread over all. */
@@ -103,8 +131,8 @@ export function withinLimit<Trial extends { readonly point: FaultPoint }>(
   trials: readonly Trial[],
   most: number,
 ): Set<Trial> {
-  const groups = groupBy(trials, ({ point: { fault, service, dueAtStart } }) =>
-    JSON.stringify([fault, service, dueAtStart]),
+  const groups = groupBy(trials, ({ point: { fault, service, dueAtStart, hold } }) =>
+    JSON.stringify([fault, service, dueAtStart, hold === 0]),
   );
   return new Set(
     [...groups.values()].flatMap((own) => {

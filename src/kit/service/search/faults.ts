@@ -24,7 +24,7 @@ import {
   atDependencyRequests,
   forOutages,
 } from './exchange-points.js';
-import { atEachEnd, atEachOwedPublish, atEachPublish } from './extra-points.js';
+import { atEachEnd, atEachEndAndGap, atEachOwedPublish, atEachPublish } from './extra-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { alsoWithoutBreak, atFrames, FINAL_FRAMES } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -123,7 +123,7 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
     frame: { at, passes: true },
     hits: 'process',
     points: atFrames(at, { tries, edges: FINAL_FRAMES.includes(at) ? ['late', 'last'] : ['last'] }),
-    extraPoints: FINAL_FRAMES.includes(at) ? atEachEnd(at) : atEachPublish,
+    extraPoints: FINAL_FRAMES.includes(at) ? atEachEndAndGap(at) : atEachPublish,
     effect: kill,
     proof: ending.endedInTime,
     happens: `The service is killed, and its ${frame} arrives.`,

@@ -59,7 +59,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   return { trials: [...trials, ...taken], omitted, beyondLimit };
 }
 
-/** They hold no message back, so they need not leave work to time. */
+/** Most hold no message back, so they need not leave work to time. */
 function extraTrials(baseline: Baseline, options: PlanOptions): PlannedTrial[] {
   const setting = { baseline, options: untimed(options.arm), prng: createPrng(options.seed) };
   return options.faults.flatMap((fault) => {
