@@ -1,5 +1,5 @@
 /**
- * Deletes single messages, and purges below a sequence, with and without a subject. What the
+ * Deletes single messages, and purges below a sequence, a subject, or both. What the
  * servers confirm as removed stays so on every replica, and nothing else goes. An unanswered
  * request may have happened or not, but alike on every replica.
  */
@@ -78,6 +78,7 @@ class Deletes implements Client {
   /** A purge beyond this sequence would hide how the removal of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
+  #hasPurgedWhole = false;
   /** After the faults: the request that has failed. A new one would find nothing left to remove. */
   #open: (() => Promise<unknown>) | null = null;
   readonly #kinds: Deck<Kind>;
@@ -267,6 +268,18 @@ class Deletes implements Client {
     const subject = subjectOf(own[0] ?? known[this.#rounds % known.length]!);
     await this.#purgeFirst(own, known[0]!, subject);
     if (this.#read !== null && this.#untestedPurges.has(PURGES.subject)) await this.#purgeNew();
+    if (this.#read !== null && !this.#hasPurgedWhole) await this.#purgeWhole();
+  }
+
+  /** A purge without a sequence also takes what comes later, so its subject is used only once. */
+  async #purgeWhole(): Promise<void> {
+    const { publisher, configs } = this.#context;
+    if (configs().some((config) => withoutOwnSubjects(config) !== null)) return;
+    const subject = ownSubject(configs()[0]!, `whole-${this.#removals.length}`)!;
+    const { seq } = await publisher.publish(subject, SIZE_MIN);
+    if (seq === null) return;
+    await this.#untilAnswered(() => this.#purge(seq + 1, subject, { filter: subject }));
+    this.#hasPurgedWhole = true;
   }
 
   /** The older messages are gone or are evidence, so it purges new ones, on a subject of their own. */
@@ -349,11 +362,17 @@ class Deletes implements Client {
     return removal.confirmedMs !== undefined;
   }
 
-  async #purge(seq: number, subject: string | null): Promise<void> {
+  async #purge(
+    seq: number,
+    subject: string | null,
+    request: Parameters<Context['admin']['purge']>[1] = subject === null
+      ? { seq }
+      : { seq, filter: subject },
+  ): Promise<void> {
     const { admin, stream } = this.#context;
     const removal = this.#note({ first: 1, last: seq - 1, subject });
     try {
-      await admin.purge(stream, subject === null ? { seq } : { seq, filter: subject });
+      await admin.purge(stream, request);
     } catch (error) {
       removal.isRefused = apiErrorOf(error) !== null && !isTransient(error);
       throw error;

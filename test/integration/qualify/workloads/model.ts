@@ -195,7 +195,10 @@ export class Model {
     );
   }
 
-  purge(_: string, { seq: below, filter }: { seq: number; filter?: string }): Promise<void> {
+  purge(
+    _: string,
+    { seq: below = Infinity, filter }: { seq?: number; filter?: string },
+  ): Promise<void> {
     const { length } = [...this.messages.values()].filter(
       ({ seq, subject }) => seq < below && subject === (filter ?? subject),
     );
