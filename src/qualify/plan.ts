@@ -31,7 +31,7 @@ import {
 import type { Described, StreamConfig } from './config.js';
 import { generateFaults } from './generate.js';
 import { SIZE_MIN } from './ledger.js';
-import { covers, examplesOf, samplesOf } from './samples.js';
+import { examplesOf, samplesOf, type Samples } from './samples.js';
 import { streamsScenarioSchema } from './schema.js';
 import type { StreamFault, StreamsScenario, StreamText } from './schema.js';
 import type { StallLimits } from './stall-limits.js';
@@ -60,13 +60,10 @@ const DURATION_DEFAULT = '5s';
  */
 const STALL_DEFAULT_MS = { copies: 90_000, others: 40_000 };
 
-export interface Load {
+export interface Load extends Samples {
   /** Messages a second. */
   readonly rate: number;
   readonly sizes: readonly number[];
-  readonly subjects: readonly string[];
-  /** Patterns from which subjects are made that are used only once. */
-  readonly wildcards: readonly string[];
 }
 
 export interface StreamPlan extends WorkloadsPlan {
@@ -314,12 +311,10 @@ function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[
       copies.map((copy) => copy.config),
     ),
     ...[stream, ...copies].flatMap(({ consumers = [] }) => consumers.flatMap(filtersOf)),
+    ...[stream, ...copies].flatMap(
+      (each) => textOf(objectOf(each.config['subject_transform'])['src']) || [],
+    ),
   ];
-  const examples = [...patterns.flatMap(examplesOf), ...filters.flatMap(samplesOf).filter(isTaken)];
-  const narrower = filters.filter((filter) => patterns.some((each) => covers(each, filter)));
-  const wildcards = [...new Set([...patterns, ...narrower])].filter(
-    (each) => filled(each, 'a') !== each,
-  );
   const sizes = [publish.size ?? SIZE.default].flat().map((text) => {
     const bytes = parseSize(`${where}.publish.size`, text);
     if (bytes >= SIZE_MIN && bytes <= SIZE.max) return bytes;
@@ -329,8 +324,9 @@ function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[
   return {
     rate: parseCount(`${where}.publish.rate`, rate, { min: 1, max: RATE.max }),
     sizes,
-    subjects: publish.subjects ?? [...new Set(examples)],
-    wildcards: publish.subjects ? [] : wildcards,
+    ...(publish.subjects
+      ? { subjects: publish.subjects, wildcards: [] }
+      : samplesOf(patterns, filters)),
   };
 }
 

@@ -30,6 +30,8 @@ const TICK_MIN_MS = 20;
 const PENDING_MAX = 256;
 /** One message in this many gets a subject of its own. */
 const UNIQUE_EVERY = 5;
+/** A server's index of subjects has other code for more than 16 and 48 letters at one place. Upstream: stree/node48.go. */
+const VARIED = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_';
 /** In each round, these messages share a subject that no later one has. */
 export const SHORT_LIVED = { round: 20, places: [2, 7, 12] };
 /** A sample of the load is one second of it, but no more than this, unless it has more kinds. */
@@ -262,9 +264,10 @@ export class Publisher {
     if (!wantsUnique && nth % UNIQUE_EVERY !== 0) return subject;
     // It begins like a subject of the load. Where a `>` allows that, every second one lies below one.
     const pattern = this.#prng.pick('wildcard', wildcards);
+    const word = `once${VARIED[nth % VARIED.length]!}${nth}`;
     return isOpenEnded(pattern) && nth % 2 === 1
-      ? `${filled(pattern, 'a')}.once${nth}`
-      : filled(pattern, `a-once${nth}`, true);
+      ? `${filled(pattern, 'a')}.${word}`
+      : filled(pattern, `a-${word}`, true);
   }
 
   /** Publishes a small message for a workload. */

@@ -2,21 +2,69 @@
 import { matches } from '../verify/selection.js';
 import { filled, isOpenEnded } from './config.js';
 
+/** Each pair of filters can overlap, and the load has to come back to each of its subjects. */
+const OVERLAPS_MAX = 8;
+
+export interface Samples {
+  readonly subjects: readonly string[];
+  /** Patterns from which subjects are made that are used only once. */
+  readonly wildcards: readonly string[];
+}
+
+export function samplesOf(patterns: readonly string[], filters: readonly string[]): Samples {
+  const distinct = [...new Set(filters)];
+  const taken = (filter: string): string[] =>
+    patterns.flatMap((pattern) => commonTo(pattern, filter) ?? []);
+  const overlaps = distinct
+    .flatMap((one, at) => distinct.slice(0, at).flatMap((other) => commonTo(one, other) ?? []))
+    .filter((overlap) => !distinct.includes(overlap));
+  const selected = distinct.flatMap(taken);
+  const subjects = [
+    ...patterns.flatMap(examplesOf),
+    ...selected.flatMap((filter) => [...examplesOf(filter), ...edgesOf(filter)]),
+    ...overlaps
+      .flatMap(taken)
+      .slice(0, OVERLAPS_MAX)
+      .map((overlap) => filled(overlap, 'a')),
+  ];
+  return {
+    subjects: [...new Set(subjects)].filter((each) => patterns.some((own) => matches(own, each))),
+    wildcards: [...new Set([...patterns, ...selected])].filter(
+      (each) => filled(each, 'a') !== each,
+    ),
+  };
+}
+
 /** Subjects that match a pattern. */
 export function examplesOf(pattern: string): string[] {
   return ['a', 'b'].map((token) => filled(pattern, token));
 }
 
-/** Subjects that a filter matches, and near misses: one is a token deeper, and one has a longer last word. */
-export function samplesOf(filter: string): string[] {
+/** One subject is a token deeper, one lacks what a `>` needs, and each of the others has one longer word. */
+function edgesOf(filter: string): string[] {
   const tokens = filter.split('.');
-  const word = tokens.findLastIndex((token) => token !== '*' && token !== '>');
-  const longer = tokens.map((token, at) => (at === word ? `${token}x` : token)).join('.');
-  return [...examplesOf(filter), `${filled(filter, 'b')}.x`, filled(longer, 'a')];
+  const longer = tokens.flatMap((token, at) =>
+    isWildcard(token) ? [] : filled(tokens.with(at, `${token}x`).join('.'), 'a'),
+  );
+  const parent = isOpenEnded(filter) && tokens.length > 1 ? [tokens.slice(0, -1).join('.')] : [];
+  return [`${filled(filter, 'b')}.x`, ...parent.map((each) => filled(each, 'a')), ...longer];
 }
 
-/** Whether the pattern matches each subject that the filter does. */
-export function covers(pattern: string, filter: string): boolean {
-  const deeper = isOpenEnded(filter) ? [`${filled(filter, 'b')}.x`] : [];
-  return [...examplesOf(filter), ...deeper].every((subject) => matches(pattern, subject));
+/** The pattern of the subjects that both match; null: there is none. */
+export function commonTo(one: string, other: string): string | null {
+  const [ones, others] = [one.split('.'), other.split('.')];
+  const common: string[] = [];
+  for (const [at, token] of ones.entries()) {
+    const partner = others[at];
+    if (partner === undefined) return null;
+    if (token === '>' || partner === '>')
+      return [...common, ...(token === '>' ? others : ones).slice(at)].join('.');
+    if (token !== partner && token !== '*' && partner !== '*') return null;
+    common.push(token === '*' ? partner : token);
+  }
+  return ones.length === others.length ? common.join('.') : null;
+}
+
+function isWildcard(token: string): boolean {
+  return token === '*' || token === '>';
 }

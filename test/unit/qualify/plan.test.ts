@@ -150,22 +150,14 @@ describe('a scenario with streams', () => {
   });
 
   it.each([
-    ['s.>', 's.eu', ['s.eu', 's.eu.x', 's.eux'], []],
-    ['s.>', 's.eu.*', ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eux.a'], ['s.eu.*']],
-    ['s.>', 's.eu.>', ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eux.a'], ['s.eu.>']],
-    ['s.*', 's.eu', ['s.eu', 's.eux'], []],
-    ['s.*', 's.>', [], []],
-  ])(
-    'publishes on %s near misses of %s, and new subjects for it',
-    (pattern, filter, more, fresh) => {
-      const consumers = [{ config: { durable_name: 'c', filter_subject: filter } }];
-      const plan = planOf({ streams: [{ config: { name: 'S', subjects: [pattern] }, consumers }] });
-      expect(plan.streams[0]!.load).toMatchObject({
-        subjects: ['s.a', 's.b', ...more],
-        wildcards: [pattern, ...fresh],
-      });
-    },
-  );
+    [{ consumers: [{ config: { durable_name: 'c', filter_subject: 's.eu.*' } }] }, {}],
+    [{}, { subject_transform: { src: 's.eu.*', dest: 'moved' } }],
+  ])('publishes what a consumer or a transform selects: %j %j', (fields, settings) => {
+    const config = { name: 'S', subjects: ['s.>'], ...settings };
+    expect(planOf({ streams: [{ config, ...fields }] }).streams[0]!.load!.subjects).toContain(
+      's.eu.a',
+    );
+  });
 
   it.each<[string, object]>([
     ['servers', { servers: 2 }],

@@ -7,15 +7,20 @@ import { Ledger } from '../../../src/qualify/ledger.js';
 import { wrongAcknowledgements } from '../../../src/qualify/misreports.js';
 import { Publisher } from '../../../src/qualify/publisher.js';
 
-function subjectsOf(wildcards: readonly string[]): string[] {
+function subjectsOf(wildcards: readonly string[], length = 100): string[] {
   const load = { subjects: ['s.a'], wildcards, rate: 20, sizes: [16] };
   const publisher = new Publisher(null as never, null as never, load, createPrng(1));
-  return Array.from({ length: 100 }, () => publisher.nextSubject());
+  return Array.from({ length }, () => publisher.nextSubject());
 }
 
 it('the load has a busy subject, some with one message, and some that fall idle after three', () => {
   const counts = [...countsBy(subjectsOf(['s.*']), (subject) => subject).values()];
   expect(Object.fromEntries(countsBy(counts, (count) => count))).toEqual({ 1: 20, 3: 5, 65: 1 });
+});
+
+it('its new subjects differ in more than 48 letters at one place', () => {
+  const letters = subjectsOf(['s.*'], 400).flatMap((each) => /once(.)/.exec(each)?.[1] ?? []);
+  expect(new Set(letters).size).toBeGreaterThan(48);
 });
 
 it('without a wildcard it keeps to its subjects', () => {

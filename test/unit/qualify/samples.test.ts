@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { createPrng } from '../../../src/base/prng.js';
+import { commonTo, samplesOf } from '../../../src/qualify/samples.js';
+import { matches } from '../../../src/verify/selection.js';
+
+it.each([
+  ['s.>', ['s.eu'], ['s.eu', 's.eu.x', 's.eux'], []],
+  ['s.>', ['s.eu.new'], ['s.eu.new', 's.eu.new.x', 's.eux.new', 's.eu.newx'], []],
+  ['s.>', ['s.eu.*'], ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eux.a'], ['s.eu.*']],
+  ['s.>', ['s.eu.>'], ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eu', 's.eux.a'], ['s.eu.>']],
+  ['s.*', ['*.eu'], ['s.eu', 's.eux'], []],
+  ['s.*', ['s.>', '>', 't.eu'], [], []],
+])('a stream of %s that is read with %j gets %j', (pattern, filters, more, fresh) => {
+  expect(samplesOf([pattern], filters)).toEqual({
+    subjects: ['s.a', 's.b', ...more],
+    wildcards: [pattern, ...fresh],
+  });
+});
+
+it('two filters that overlap share a subject', () => {
+  expect(samplesOf(['s.>'], ['s.eu.*', 's.*.new']).subjects).toContain('s.eu.new');
+});
+
+it('drawn patterns have in common exactly what both match', () => {
+  const extend = (all: string[]): string[] => all.flatMap((each) => [`${each}.a`, `${each}.b`]);
+  const levels = [['a', 'b']];
+  while (levels.length < 4) levels.push(extend(levels.at(-1)!));
+  for (let seed = 0; seed < 500; seed++) {
+    const prng = createPrng(seed);
+    const draw = (): string =>
+      [
+        ...Array.from({ length: prng.below('length', 3) }, () => prng.pick('token', [...'ab*'])),
+        prng.pick('last', [...'ab*>']),
+      ].join('.');
+    const [one, other] = [draw(), draw()];
+    const common = commonTo(one, other);
+    expect(
+      levels.flat().filter((each) => common !== null && matches(common, each)),
+      `${one} and ${other}`,
+    ).toEqual(levels.flat().filter((each) => matches(one, each) && matches(other, each)));
+  }
+});
