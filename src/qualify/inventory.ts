@@ -37,7 +37,7 @@ export class Inventory {
   async infosOf(stream: string, consumer: string | null): Promise<Map<string, Json>> {
     const named = (list: readonly Json[], name: string): Json | undefined =>
       list.find((each) => textOf(each['name']) === name);
-    const infos = (await this.#pages()).flatMap(([server, page]) => {
+    const infos = (await this.pages()).flatMap(([server, page]) => {
       const own = named(streamsIn(page), stream);
       const found = consumer === null ? own : named(listOf(own?.['consumer_detail']), consumer);
       return found === undefined ? [] : [[server, found] as const];
@@ -47,14 +47,14 @@ export class Inventory {
 
   /** The largest share of its limit for files that a server uses. Errors: timeout. */
   async storageShare(): Promise<number> {
-    const shares = (await this.#pages()).map(
+    const shares = (await this.pages()).map(
       ([, { storage, config }]) => numberOf(storage) / numberOf(objectOf(config)['max_storage']),
     );
     return maxOf(shares);
   }
 
-  /** Many checks share one look. */
-  #pages(): Promise<[string, Json][]> {
+  /** By server: its whole report. Many checks share one look. Errors: timeout. */
+  pages(): Promise<[string, Json][]> {
     const atMs = performance.now();
     if (this.#latest !== null && atMs - this.#latest.atMs < POLL_MS) return this.#latest.pages;
     const page = `jsz?acc=${ACCOUNT}&streams=true&consumers=true&config=true`;

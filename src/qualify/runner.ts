@@ -13,6 +13,7 @@ import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
 import { Testbed, type ServerSetup } from '../testbed/testbed.js';
 import { firstSeqOf, isQueue, originsOf, refusingLimits } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
+import { miscounting } from './accounting.js';
 import { Backlog, keepsBacklog } from './backlog.js';
 import { Blocks } from './blocks.js';
 import { untestedInCalms } from './calms.js';
@@ -31,7 +32,7 @@ import { untestedInOutages } from './outages.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
-import { BACKLOG, SKIPPABLE, TAIL_ORDER } from './untested.js';
+import { ACCOUNTING, BACKLOG, SKIPPABLE, TAIL_ORDER } from './untested.js';
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
@@ -218,6 +219,10 @@ export class Runner {
     await inTurns([...streams.values()], (stream) => {
       pushAll(stream.untested, untestedInCalms(stream, disturbances));
     });
+    const miscounted = await miscounting(inventory, signal);
+    for (const { name, untested } of streams.values())
+      if (miscounted.some((server) => monitor.copiesOf(name).has(server)))
+        untested.push(ACCOUNTING);
     this.streams = withCoverage(results, plan, this.faults);
     const hasStalled = results.some(({ symptoms }) =>
       symptoms.some(({ verdict }) => verdict === 'stalled'),

@@ -67,6 +67,7 @@ export const SLOW_FAULT = 'some checks during a fault';
 export const OLD_CONNECTIONS = 'old connections';
 export const RETURNS = 'lasting removals';
 export const UNCONFIRMED = 'a difference in one reading';
+export const ACCOUNTING = 'the limits of servers and accounts';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
 export const NEW_LEADER = 'a leader of the new version between two upgrades';
@@ -124,6 +125,7 @@ const REMARKS = new Map([
   [PERMANENT_ERRORS, ' (they were permanent, and no limit of the stream explains them)'],
   [IDS_AT_ONCE, ' (the second one failed, or got no response)'],
   [RETURNS, ' (messages came back that every replica had dropped)'],
+  [ACCOUNTING, ' (a server counts other bytes as used or reserved than its streams explain)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed or fell behind without making a stall)'],
   [MIXED_KINDS, ' (a workload did not draw them)'],
@@ -171,6 +173,7 @@ export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   [IDS_AT_ONCE, 'the second of two publishes of an id at once failed'],
   [SKIPPABLE.emptyInfo, 'an emptied stream gave no info'],
   [RETURNS, 'messages came back that every replica had dropped'],
+  [ACCOUNTING, 'a server counted other bytes as used or reserved than its streams explain'],
   [UNCONFIRMED, 'one reading showed a difference'],
   [MIXED_WORK, 'work failed, fell behind or was not tried between two upgrades'],
   [OUTAGES.failing, 'work failed, paused or fell behind in an outage'],
