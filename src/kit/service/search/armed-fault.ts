@@ -42,7 +42,7 @@ import {
   type Proof,
 } from './injection.js';
 import { LagMeter } from './lag.js';
-import { bringsBack, overtakingOf } from './overtaking.js';
+import { Latecomers } from './latecomers.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
 import { isDurableIn } from './sites.js';
@@ -88,8 +88,9 @@ export class ArmedFault {
   readonly #gate = new Gate();
   readonly #help: Help;
   /** Situations that its recovery has not made. */
-  readonly #unmet = new Set<string>();
+  readonly #unmet: string[] = [];
   readonly #idleWait: IdleWait;
+  readonly #latecomers: Latecomers;
   /** Null: the fault does not race with the service. */
   readonly #lag: LagMeter | null;
   #state: 'armed' | 'injecting' | 'alone' | 'over' = 'armed';
@@ -122,6 +123,7 @@ export class ArmedFault {
     this.#target = target;
     this.#expected = expected;
     this.#idleWait = new IdleWait(point, target);
+    this.#latecomers = new Latecomers(target);
     this.#lag = this.#fault.frame?.passes === true ? new LagMeter() : null;
     this.recovery = new Recovery(
       watchedIn(
@@ -347,19 +349,16 @@ export class ArmedFault {
     this.recovery.add(step);
     this.circumstances.add(step);
     if (this.#state === 'injecting') this.#seeStep?.(step);
-    if (this.#comesBeforeLaterOnes(step)) this.#unmet.add(overtakingOf(step));
+    if (this.isReached) this.#latecomers.add(step, () => this.#leftBehind);
     // A heartbeat would never let the services look idle.
     if (step.kind !== 'publish' && step.kind !== 'publishAck') this.#trigger.noteWork();
   }
 
-  /** Whether a message comes again after a kill, while the test waits before it sends more. */
-  #comesBeforeLaterOnes(step: Step): boolean {
-    const { parts, sending } = this.#target;
+  /** The messages that a kill has left, and that later ones are to overtake. */
+  get #leftBehind(): Step[] {
     const { fault, dueAtStart = false } = this.#point;
-    const isWaiting =
-      parts.traffic.sentByTest < (this.#expected?.sentByTest ?? 0) && sending() === 0;
-    if (!isWaiting || dueAtStart || !leavesMessage(fault)) return false;
-    return bringsBack(step, [...this.circumstances.inHand, ...(this.step ? [this.step] : [])]);
+    if (this.#expected === null || dueAtStart || !leavesMessage(fault)) return [];
+    return [...this.circumstances.inHand, ...(this.step === null ? [] : [this.step])];
   }
 
   /** A fault on a frame takes effect before the first `await`, so before the frame is forwarded. */
@@ -410,7 +409,12 @@ export class ArmedFault {
         return withTeam(
           {
             ...own,
-            notTested: [...own.notTested, ...this.#idleWait.unmet, ...this.#unmet],
+            notTested: [
+              ...own.notTested,
+              ...this.#idleWait.unmet,
+              ...this.#latecomers.unmet,
+              ...this.#unmet,
+            ],
             ...(this.#trigger.hasMissedItsFrame && { metAnotherFrame: true }),
           },
           on,
@@ -466,7 +470,7 @@ export class ArmedFault {
     const workAlone = await leaveAlone(on, isBack, hasTheRest);
     // The wait for its siblings is not its own.
     const waitedMs = recovery.workedMs === null ? Date.now() - fromMs : 0;
-    if (this.#help.limitMs > 0 && waitedMs > UNTIMED_MS_MAX) this.#unmet.add(UNTIMED);
+    if (this.#help.limitMs > 0 && waitedMs > UNTIMED_MS_MAX) this.#unmet.push(UNTIMED);
     this.#end(endedMs + waitedMs);
     this.#state = 'alone';
     // Until then the test has no work for it, because `onReady` holds the test back.

@@ -1,7 +1,5 @@
 /** A redelivery can undo the message that followed it, as "created" does after "deleted". */
 import { groupBy } from '../../../base/collections.js';
-import { messageKey } from '../proxy/in-hand.js';
-import type { Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { ServiceFault } from './fault-point.js';
 import type { Goal } from './goal.js';
@@ -64,15 +62,4 @@ export function overtakenGoals(
       points: [{ ...goal.points[0], ...changes }],
       isRepeat: true,
     }));
-}
-
-/** Whether this step brings back one of the messages that a fault has left. */
-export function bringsBack(step: Step, left: readonly Step[]): boolean {
-  const isAgain = step.kind === 'delivery' && (step.attempt ?? 1) > 1;
-  return isAgain && left.some((each) => messageKey(each) === messageKey(step));
-}
-
-/** What a test leaves open that waits between its messages, as with `settled()`. */
-export function overtakingOf({ stream }: Step): string {
-  return `later messages that overtake a redelivery of ${stream!} (the test had yet to send them: search also without its waits)`;
 }

@@ -1,0 +1,36 @@
+/** A test that waits between its messages, as with `settled()`, sends the later ones too late to overtake a redelivery. */
+import { messageKey, sourceKey } from '../proxy/in-hand.js';
+import type { Step } from '../proxy/traffic.js';
+import type { FaultTarget } from './injection.js';
+
+/** @internal */
+export class Latecomers {
+  /** The situations that this has left untested. */
+  readonly unmet = new Set<string>();
+  readonly #target: Pick<FaultTarget, 'parts' | 'stream'>;
+  /** By source: how many messages the test had sent at its first redelivery. */
+  readonly #sentAtRedelivery = new Map<string, number>();
+
+  constructor(target: Pick<FaultTarget, 'parts' | 'stream'>) {
+    this.#target = target;
+  }
+
+  /** @param left  returns the messages that a kill has left unfinished */
+  add(step: Step, left: () => readonly Step[]): void {
+    if (step.kind !== 'delivery') return;
+    const { sentByTest } = this.#target.parts.traffic;
+    const sent = this.#sentAtRedelivery.get(sourceKey(step));
+    if ((step.attempt ?? 1) === 1) {
+      if (sentByTest > (sent ?? Infinity)) this.unmet.add(overtakingOf(step.stream!));
+      return;
+    }
+    const isLeft = left().some((each) => messageKey(each) === messageKey(step));
+    // Amid a list, the test does not wait.
+    if (sent === undefined && isLeft && !this.#target.stream(step.stream!).isPublishing)
+      this.#sentAtRedelivery.set(sourceKey(step), sentByTest);
+  }
+}
+
+function overtakingOf(stream: string): string {
+  return `later messages that overtake a redelivery of ${stream} (the test had yet to send them: search also without its waits)`;
+}
