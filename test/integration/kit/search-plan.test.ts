@@ -13,6 +13,7 @@ import {
 } from '../../../src/kit/service/search/blind-spots.js';
 import { withTermsDownstream } from '../../../src/kit/service/search/downstream.js';
 import { Coverage } from '../../../src/kit/service/search/coverage.js';
+import { gapsLeftOut } from '../../../src/kit/service/search/extra-points.js';
 import type { FaultPoint, ServiceFault } from '../../../src/kit/service/search/fault-point.js';
 import { SERVICE_FAULTS } from '../../../src/kit/service/search/faults.js';
 import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';
@@ -1695,6 +1696,14 @@ describe('the extra points', () => {
     const { trials } = planSearch(baselineOf(work([20, 20], 'serial')), options);
     const held = trials.filter(({ goal, point }) => goal.isExtra === true && point.hold !== 0);
     expect(held.map(({ point }) => point.hold)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  });
+
+  it('cannot fall between messages that the test has not sent', () => {
+    const baseline = baselineOf(work([20, 20], 'serial'));
+    expect(gapsLeftOut(baseline)).toEqual([]);
+    expect(gapsLeftOut({ ...baseline, sends: [] })).toEqual([
+      expect.stringContaining('between two messages of IN that come together'),
+    ]);
   });
 
   it('kill an importer at each publish, but no relay that the test may wake', () => {

@@ -29,8 +29,10 @@ it('drawn patterns have in common exactly what both match', () => {
     const prng = createPrng(seed);
     const draw = (): string =>
       [
-        ...Array.from({ length: prng.below('length', 3) }, () => prng.pick('token', [...'ab*'])),
-        prng.pick('last', [...'ab*>']),
+        ...Array.from({ length: prng.below('length', 3) }, () =>
+          prng.pick('token', ['a', 'b', '*']),
+        ),
+        prng.pick('last', ['a', 'b', '*', '>']),
       ].join('.');
     const [one, other] = [draw(), draw()];
     const common = commonTo(one, other);

@@ -29,7 +29,7 @@ import { repairedKinds } from './duplicates.js';
 import { AFTER_NOTICE } from './effects/rolling-restart.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
-import { extraPointsText } from './extra-points.js';
+import { extraPointsText, gapsLeftOut } from './extra-points.js';
 import type { FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import { QUICK_MS, type Goal, type Point } from './goal.js';
@@ -212,6 +212,7 @@ export class Coverage {
       ...this.#substitutes(),
       ...this.#missedPaths(),
       ...this.#extraPointsLeftOut(),
+      ...(this.#options.faults.includes('killAfterAck') ? gapsLeftOut(this.#baseline) : []),
       ...killLags(this.#results),
       ...(early ? ['the full ack wait'] : []),
       ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),

@@ -3,8 +3,8 @@
  * code, and nothing outside the service need show that. So the quick faults come at each frame too.
  */
 import { groupBy } from '../../../base/collections.js';
-import { counted } from '../../../base/text.js';
-import { sourceKey } from '../proxy/in-hand.js';
+import { counted, listed } from '../../../base/text.js';
+import { messageKey, sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
@@ -41,6 +41,29 @@ export function atEachEndAndGap(trigger: FaultTrigger): PointFinder {
       });
     });
   };
+}
+
+/** Only the test's own messages can wait. Others may always come together, so that no kill falls between them. */
+export function gapsLeftOut({ services, sends }: Baseline): string[] {
+  const numberOf = numbersOf(services, sends);
+  return services.flatMap(({ name, steps }) => {
+    const deliveries = steps.filter(
+      ({ kind, attempt = 1 }) => kind === 'delivery' && attempt === 1,
+    );
+    const nexts = new Map(
+      [...groupBy(deliveries, sourceKey).values()].flatMap((own) =>
+        own.slice(1).map((next, at) => [messageKey(own[at]!), next] as const),
+      ),
+    );
+    const together = steps.filter((step) => {
+      const next = step.kind === 'ack' ? nexts.get(messageKey(step)) : undefined;
+      return next !== undefined && next.atMs <= step.atMs && numberOf(next) === undefined;
+    });
+    const streams = [...new Set(together.map(({ stream }) => stream!))];
+    return streams.length === 0
+      ? []
+      : `a kill of ${name} between two messages of ${listed(streams)} that come together (publish them in the test, after its start)`;
+  });
 }
 
 /** At each publish of a handler. Only the ends of handlers tell those from a relay's, if a service has any. */
