@@ -264,7 +264,9 @@ describe('a scenario with streams', () => {
     expect(plan.streams).toHaveLength(3);
     const listed = text.replace('faults: generated\n', blockOf('docs/streams.md', 'faults:'));
     const { faults } = planStreams(parseSource(listed, 'docs'), { readFile, canUpgrade: true });
-    expect(faults.map(({ action }) => action.kind)).toEqual(['update', 'kill', 'upgrade']);
+    expect(faults.map(({ action }) => action.kind).join(' ')).toBe(
+      'update kill upgrade upgrade upgrade',
+    );
   });
 });
 
