@@ -50,7 +50,7 @@ function edgesOf(filter: string): string[] {
   return [`${filled(filter, 'b')}.x`, ...parent.map((each) => filled(each, 'a')), ...longer];
 }
 
-/** The pattern of the subjects that both match; null: there is none. */
+/** Returns a pattern for the subjects that both patterns match, or null if they share no subject. */
 export function commonTo(one: string, other: string): string | null {
   const [ones, others] = [one.split('.'), other.split('.')];
   const common: string[] = [];
