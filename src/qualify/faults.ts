@@ -171,8 +171,11 @@ export class FaultSchedule {
     await untilWorkingInOutage([...streams.values()], plan.stallAtMostMs, disturbances, signal);
     if (signal.aborted) return;
     await this.#injector.healAll();
-    for (const { outcome, atMs } of this.#progress.values())
-      if (atMs !== null && lasts(outcome)) outcome.forMs ??= Math.round(this.#now() - atMs);
+    for (const { outcome, atMs } of this.#progress.values()) {
+      if (atMs === null || !lasts(outcome) || outcome.forMs !== undefined) continue;
+      outcome.forMs = Math.round(this.#now() - atMs);
+      this.#reportEnd(outcome, this.#now());
+    }
     disturbances.releaseAll(Date.now());
   }
 
@@ -428,9 +431,12 @@ export class FaultSchedule {
     if (outcome.deposed !== undefined) return;
     this.#end(progress, atMs);
     if (outcome.forMs! < MISSED_AFTER_MS) outcome.wasCutShort = true;
-    const { id, server: slot } = outcome;
-    const event = { kind: 'fault', fault: 'freeze', id, slot, state: 'healed' } as const;
-    this.#options.onEvent(event, this.#now() - atMs);
+    this.#reportEnd(outcome, atMs);
+  }
+
+  /** The injector reports only the ends that a fault has planned. */
+  #reportEnd({ id, kind: fault, server: slot }: FaultOutcome, atMs: number): void {
+    this.#options.onEvent({ kind: 'fault', fault, id, slot, state: 'healed' }, this.#now() - atMs);
   }
 
   /** A freeze or a partition ends once. For a freeze, the end of its process can come before its own. */

@@ -2,8 +2,15 @@
 import { expect, it } from 'vitest';
 import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
 import { OUTAGES, SKIPPABLE } from '../../../../src/qualify/untested.js';
+import type { TimedEvent } from '../../../../src/run/events.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, SHOWN } from './harmed.js';
+
+function statesIn(events: readonly TimedEvent[], fault: string): string[] {
+  return events.flatMap(({ body }) =>
+    body.kind === 'fault' && body.fault === fault ? body.state : [],
+  );
+}
 
 onServers('the faults of a stream', () => {
   it.concurrent('depose a leader only with a freeze that outlasts an election', async () => {
@@ -21,10 +28,11 @@ onServers('the faults of a stream', () => {
   it.concurrent('keep a killed server down for the duration, if nothing restarts it', async () => {
     const faults = [{ kill: 'r1', at: '1ms' }];
     const streams = [{ config: { name: 'S' } }];
-    const { summary } = await runHarmed({ servers: 1, duration: '4s', streams, faults });
+    const { summary, events } = await runHarmed({ servers: 1, duration: '4s', streams, faults });
     const { atMs, forMs } = summary.faults[0]!;
     expect(summary.verdict).toBe('held');
     expect(atMs! + forMs!).toBeGreaterThanOrEqual(4_000);
+    expect(statesIn(events, 'kill')).toEqual(['installed', 'healed']);
   });
 
   it.concurrent('keep publishing until an election is over', async () => {
@@ -72,7 +80,7 @@ onServers('the faults of a stream', () => {
   });
 
   it.concurrent('do not count a freeze that a kill has cut short', async () => {
-    const { summary } = await runHarmed({
+    const { summary, events } = await runHarmed({
       servers: 1,
       streams: [{ config: { name: 'S' } }],
       faults: [
@@ -83,6 +91,7 @@ onServers('the faults of a stream', () => {
     const { forMs, wasCutShort = false } = summary.faults[0]!;
     expect(wasCutShort).toBe(forMs! < 2_000);
     expect(summary.notTestedByStream['S']!.includes('freeze')).toBe(wasCutShort);
+    expect(statesIn(events, 'freeze')).toEqual(['installed', 'healed']);
   });
 
   it('keep a killed leader down until the others work', async () => {
