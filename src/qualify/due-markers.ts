@@ -81,3 +81,27 @@ export function endlessMarkers({ ledger, markers, subjectOf }: Stream, overMs: n
     return `it wrote ${what}, such as ${grouped(seq)}`;
   });
 }
+
+/** The markers beside which each replica holds an earlier message of their subject. A marker says that there is none. */
+export function falseMarkers({ subjectOf }: Stream, copies: readonly ReportedCopy[]): Obstacle[] {
+  const [first = [], ...others] = copies.map(
+    ({ held, markers = new Map<number, string>(), before }) => {
+      const oldest = new Map<string | null, number>();
+      for (const [seq, message] of held)
+        if (message !== null) {
+          const subject = subjectOf(message);
+          oldest.set(subject, Math.min(seq, oldest.get(subject) ?? Infinity));
+        }
+      // A marker that came during the reading can follow a message that was read before it expired.
+      return [...markers].flatMap(([seq, subject]) =>
+        seq <= before.last && (oldest.get(subject) ?? Infinity) < seq ? seq : [],
+      );
+    },
+  );
+  const sets = others.map((seqs) => new Set(seqs));
+  const seqs = first.filter((seq) => sets.every((each) => each.has(seq)));
+  return proven('changed', 'markers', seqs, (seq, amount) => {
+    const what = `${counted(amount, 'delete marker')} for a subject that still has a message`;
+    return `it holds ${what}, such as ${grouped(seq)}`;
+  });
+}

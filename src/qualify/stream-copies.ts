@@ -17,7 +17,7 @@ import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
 import { Lookups } from './lookups.js';
 import type { Copy } from './losses.js';
-import { endlessMarkers, missingMarkers } from './due-markers.js';
+import { endlessMarkers, falseMarkers, missingMarkers } from './due-markers.js';
 import { markerEndsMs, unevenMarkers } from './markers.js';
 import {
   miscount,
@@ -144,6 +144,7 @@ export class StreamCopies {
     const flaws = [
       ...(input === null ? missingMarkers(this.#stream, copies, disturbances) : []),
       ...(input === null ? endlessMarkers(this.#stream, disturbances.overMs) : []),
+      ...(input === null ? falseMarkers(this.#stream, copies) : []),
       ...(input === null ? oversized(ledger.messages, periods) : []),
       ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
       ...(input === null ? storedLate(ledger.messages, checked.found, disturbances) : []),

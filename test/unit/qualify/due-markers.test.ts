@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
-import { endlessMarkers, missingMarkers } from '../../../src/qualify/due-markers.js';
+import { endlessMarkers, falseMarkers, missingMarkers } from '../../../src/qualify/due-markers.js';
 import { Ledger } from '../../../src/qualify/ledger.js';
 
 type Stream = Parameters<typeof missingMarkers>[0];
@@ -69,4 +69,24 @@ it.each<[string, seqs: number[], readAfterMs: number, overMs: number, amounts: n
     stream.markers.set(seq, { subject: 'a', storedMs, readMs: storedMs + readAfterMs });
   }
   expect(endlessMarkers(stream, overMs).map(({ amount }) => amount)).toEqual(amounts);
+});
+
+it.each<[string, heldBy: number[][], last: number, amounts: number[]]>([
+  ['all replicas hold its message', [[1], [1]], 3, [1]],
+  ['one replica does', [[1], []], 3, []],
+  ['they hold another subject', [[2], [2]], 3, []],
+  ['they hold only a later message', [[4], [4]], 4, []],
+  ['it came during the reading', [[1], [1]], 2, []],
+])('a subject has the marker 3, and %s', (_, heldBy, last, amounts) => {
+  const stream = streamOf('abca');
+  const state = { first: 1, last, messages: 2 };
+  const copies = heldBy.map((seqs, at) => ({
+    server: `n${at + 1}`,
+    held: new Map(seqs.map((seq) => [seq, stream.ledger.messages[seq - 1]!])),
+    markers: new Map([[3, 'a']]),
+    upTo: Infinity,
+    before: state,
+    after: state,
+  }));
+  expect(falseMarkers(stream, copies).map(({ amount }) => amount)).toEqual(amounts);
 });
