@@ -10,7 +10,7 @@ import type { Inventory } from './inventory.js';
 /** A report is not made at one moment, so a message that comes or goes meanwhile makes a difference too. */
 const LOOKS = 3;
 
-/** The servers whose counts of used or reserved bytes are wrong by the same amount at each look. */
+/** The servers whose counts of used or reserved bytes are wrong at each look, in the same direction and by no less. */
 export async function miscounting(
   inventory: Pick<Inventory, 'pages'>,
   signal: AbortSignal,
@@ -19,7 +19,9 @@ export async function miscounting(
   let suspects = await errorsIn(inventory);
   for (let look = 1; look < LOOKS && suspects.length > 0; look++) {
     const again = (await passes(everyMs, signal)) ? await errorsIn(inventory) : [];
-    suspects = suspects.filter(({ key }) => again.some((each) => each.key === key));
+    suspects = again.filter(({ key, bytes }) =>
+      suspects.some((each) => each.key === key && each.bytes <= bytes),
+    );
   }
   return [...new Set(suspects.map(({ server }) => server))];
 }
@@ -27,12 +29,14 @@ export async function miscounting(
 /** A server that gives no report makes the run inconclusive anyway. */
 async function errorsIn(
   inventory: Pick<Inventory, 'pages'>,
-): Promise<{ readonly server: string; readonly key: string }[]> {
+): Promise<{ readonly server: string; readonly key: string; readonly bytes: number }[]> {
   const pages = await inventory.pages().catch(() => []);
   return pages.flatMap(([server, page]) =>
     Object.entries(countsOf(streamsIn(page))).flatMap(([field, bytes]) => {
       const error = numberOf(page[field]) - bytes;
-      return error === 0 ? [] : { server, key: `${server} ${field} ${error}` };
+      return error === 0
+        ? []
+        : { server, key: `${server} ${field} ${Math.sign(error)}`, bytes: Math.abs(error) };
     }),
   );
 }

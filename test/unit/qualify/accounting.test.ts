@@ -18,6 +18,8 @@ const RIGHT = {
 it.each<[string, Json[], string[]]>([
   ['is right', [{}], []],
   ['counts removed messages', [{ storage: 500 }], ['n2']],
+  ['counts more and more', [{ storage: 500 }, { storage: 600 }, { storage: 700 }], ['n2']],
+  ['is catching up', [{ storage: 700 }, { storage: 600 }], []],
   ['counts too little memory', [{ memory: 0 }], ['n2']],
   ['reserves twice', [{ reserved_storage: 1_800 }], ['n2']],
   ['is wrong for a moment', [{ storage: 500 }, { storage: 500 }, {}], []],
