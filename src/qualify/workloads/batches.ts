@@ -91,19 +91,20 @@ class Batches implements Client {
       : this.#overlap());
   }
 
-  /** Real clients take their time, and there are several of them. */
+  /** Real clients take their time, and there are several of them. Then comes a batch that is only its commit. */
   async #overlap(): Promise<string | null> {
     const both = [this.#begin(true), this.#begin(true)];
     await sleep(OPEN_MS);
     const failures = await Promise.all(both.map((each) => this.#commit(each)));
-    const failure = failures.find((each) => each !== null) ?? null;
+    const failure =
+      failures.find((each) => each !== null) ?? (await this.#commit(this.#open(true, 0)));
     this.#hasOverlapped = failure === null;
     return failure;
   }
 
   async #commit({ messages, commit }: OpenBatch): Promise<string | null> {
     const { publisher, ledger } = this.#context;
-    this.#kind = `store ${messages.length + 1} messages`;
+    this.#kind = `store ${counted(messages.length + 1, 'message')}`;
     const { message, failure } = await publisher.send(publisher.nextSubject(), commit);
     const { seq } = message;
     if (seq !== null) {
@@ -124,17 +125,21 @@ class Batches implements Client {
     messages.push(last);
   }
 
-  /** Sends all messages of a batch but the last. */
   #begin(isComplete: boolean, gap?: Gap): OpenBatch {
-    const { prng, publisher } = this.#context;
+    if (gap !== undefined) return this.#open(isComplete, gap.lost + 1 + gap.later, gap.lost);
+    const length = isComplete ? this.#lengths.draw() : this.#context.prng.pick('length', LENGTHS);
+    return this.#open(isComplete, length - 1);
+  }
+
+  /** Sends the messages before the commit, apart from the one at the position `lost`. */
+  #open(isComplete: boolean, length: number, lost?: number): OpenBatch {
+    const { publisher } = this.#context;
     const id = `batch-${this.#batches.length}`;
     const headersOf = (at: number): Record<string, string> => {
       return { [BATCH_ID]: id, 'Nats-Batch-Sequence': String(at + 1) };
     };
-    const draw = (): number => (isComplete ? this.#lengths.draw() : prng.pick('length', LENGTHS));
-    const length = gap === undefined ? draw() - 1 : gap.lost + 1 + gap.later;
     const messages = Array.from({ length }, (_, at) => at)
-      .filter((at) => at !== gap?.lost)
+      .filter((at) => at !== lost)
       .map((at) => publisher.post(publisher.nextSubject(), headersOf(at)));
     for (const message of messages) message.isAbandoned = !isComplete;
     this.#batches.push({ messages, isComplete });

@@ -7,7 +7,8 @@ import { groupBy } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
-import { changedKeys, limitOf, type StreamConfig } from '../config.js';
+import { matches } from '../../verify/selection.js';
+import { changedKeys, limitOf, patternsOf, type StreamConfig } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
 import type { Copy } from '../losses.js';
@@ -271,14 +272,21 @@ class Deletes implements Client {
     if (this.#read !== null && !this.#hasPurgedWhole) await this.#purgeWhole();
   }
 
-  /** A purge without a sequence also takes what comes later, so its subject is used only once. */
+  /** A purge without a sequence also takes what comes later, so its subject is used only once. Its neighbours have to stay. */
   async #purgeWhole(): Promise<void> {
     const { publisher, configs } = this.#context;
     if (configs().some((config) => withoutOwnSubjects(config) !== null)) return;
     const subject = ownSubject(configs()[0]!, `whole-${this.#removals.length}`)!;
-    const { seq } = await publisher.publish(subject, SIZE_MIN);
-    if (seq === null) return;
-    await this.#untilAnswered(() => this.#purge(seq + 1, subject, { filter: subject }));
+    const below = `${subject}.x`;
+    const takesBelow = patternsOf(configs()[0]!).some((pattern) => matches(pattern, below));
+    const longer = ownSubject(configs()[0]!, `whole-${this.#removals.length}x`)!;
+    let end = 0;
+    for (const each of [longer, ...(takesBelow ? [below] : []), subject, subject]) {
+      const { seq } = await publisher.publish(each, SIZE_MIN);
+      if (seq === null) return;
+      end = seq + 1;
+    }
+    await this.#untilAnswered(() => this.#purge(end, subject, { filter: subject }));
     this.#hasPurgedWhole = true;
   }
 

@@ -18,6 +18,8 @@ const SECONDS = [1, 2, 4];
 /** These outlast a restart. Nothing waits for their end, but it counts if the run lasts that long. */
 const MEDIUM_SECONDS = [10, 30];
 const LONG_SECONDS = 1_000_000;
+/** A message without a time shares the subject of some that expire, and has to outlast them. */
+const PLAIN = { seconds: 0, token: 'ttl4' };
 /** Servers raise a message's time to that of their delete markers, unless a subject keeps only one message. */
 const MARKER_NS_MAX = 30e9;
 const LONE = 'ttl';
@@ -56,7 +58,12 @@ class TimeToLive implements Client {
 
   constructor(context: Context) {
     this.#context = context;
-    this.#seconds = new Deck(context.prng, [...SECONDS, ...MEDIUM_SECONDS, LONG_SECONDS]);
+    this.#seconds = new Deck(context.prng, [
+      ...SECONDS,
+      ...MEDIUM_SECONDS,
+      LONG_SECONDS,
+      PLAIN.seconds,
+    ]);
   }
 
   get untested(): string[] {
@@ -118,7 +125,9 @@ class TimeToLive implements Client {
   async #step(): Promise<string | null> {
     if (this.#context.disturbances.areOn) {
       const needsLone = this.#loneSubject === undefined && this.#markerMs > 0;
-      return await (needsLone ? this.#send(SECONDS[0]!, LONE) : this.#send(this.#seconds.draw()));
+      if (needsLone) return await this.#send(SECONDS[0]!, LONE);
+      const seconds = this.#seconds.draw();
+      return await (seconds === PLAIN.seconds ? this.#sendPlain() : this.#send(seconds));
     }
     for (const seconds of this.#unproved) {
       const failure = await this.#send(seconds);
@@ -126,6 +135,12 @@ class TimeToLive implements Client {
       this.#unproved.delete(seconds);
     }
     return (await this.#send(SECONDS[0]!)) ?? (await this.#send(LONG_SECONDS));
+  }
+
+  async #sendPlain(): Promise<string | null> {
+    const { configs, publisher } = this.#context;
+    this.#kind = 'store a message without a time';
+    return (await publisher.send(ownSubject(configs()[0]!, PLAIN.token)!, {})).failure;
   }
 
   async #send(seconds: number, token = `ttl${seconds}`): Promise<string | null> {

@@ -146,8 +146,10 @@ async function symptomsOf(
   );
   const seen = seenIn(copies, checked, stream)!;
   const audits = await Promise.all(stream.clients.map(async (client) => await client.audit(seen)));
-  const lingers = [...held].some(([seq, message]) =>
-    stream.clients.some((client) => client.isSpent?.(seq, message!)),
+  // A real run waits for such a message, and this takes one look.
+  const lingers = [...held].some(
+    ([seq, message]) =>
+      stream.clients.some((client) => client.isSpent?.(seq, message!)) && !model.isExpiring(seq),
   );
   return [
     ...[

@@ -72,6 +72,12 @@ export class Model {
     this.#prng = prng;
   }
 
+  /** Whether the time to live of this message ends within a second, or has ended since the last tick. */
+  isExpiring(seq: number): boolean {
+    const { expiresMs = Infinity } = this.messages.get(seq) ?? {};
+    return expiresMs <= Date.now() + 1_000 && !this.#has('keeps what is spent');
+  }
+
   /** Expires messages, and lets each consumer deliver what is open. */
   tick(consumers: readonly TestedConsumer[]): void {
     for (const { seq, subject, payload: data, expiresMs, ...rest } of this.messages.values()) {

@@ -102,7 +102,8 @@ it.each([
     return { message, failure: null };
   };
   const client = timeToLive.clientOf({ ...context, publisher: { send } } as unknown as Context);
-  for (let step = 0; step < 7; step++) await client.load!.step();
+  for (let step = 0; step < 8; step++) await client.load!.step();
+  expect(sent.get(undefined)!.subject).toBe(sent.get('4s')!.subject);
   const spent = [...sent].flatMap(([time, message]) => (client.isSpent!(1, message) ? time : []));
   expect(new Set(spent)).toEqual(new Set(times));
 });
