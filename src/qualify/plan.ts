@@ -76,6 +76,8 @@ export interface StreamPlan extends WorkloadsPlan {
   readonly fillBlocks: number;
   /** Whether another stream mirrors it, or has it as a source. */
   readonly isCopied: boolean;
+  /** Whether no published subject reaches its transform, or one of the filters with which it copies. */
+  readonly hasIdleFilter: boolean;
   readonly described: Described;
 }
 
@@ -254,7 +256,24 @@ function planStream(
       ? { ...each, untested: [...each.untested, 'filter_subjects'] }
       : each,
   );
-  return { where, config, consumers: filtered, load: inputs.length === 0 ? loadIn(stream) : null };
+  const load = inputs.length === 0 ? loadIn(stream) : null;
+  const arriving = inputsOf({ ...config, subject_transform: undefined }).flatMap(
+    ({ name, selection }) =>
+      storedIn(named(name)!).flatMap((subject) =>
+        selection.selects(subject) ? selection.rewritten(subject)! : [],
+      ),
+  );
+  const taken = inputs.map(({ selection, from }) => ({
+    filters: selection.subjects,
+    subjects: storedIn(from),
+  }));
+  const hasIdleFilter = [
+    ...taken,
+    { filters: transformedBy(config), subjects: load?.subjects ?? arriving },
+  ].some(({ filters, subjects }) =>
+    filters.some((filter) => !subjects.some((subject) => matches(filter, subject))),
+  );
+  return { where, config, consumers: filtered, load, hasIdleFilter };
 }
 
 function checkOrigins(where: string, config: Json, origins: readonly StreamConfig[]): void {
@@ -296,6 +315,12 @@ function listedOf(
   };
 }
 
+/** The `src` of its own transform, if it has one. */
+function transformedBy(config: Json): string[] {
+  const src = textOf(objectOf(config['subject_transform'])['src']);
+  return src === '' ? [] : [src];
+}
+
 function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[]): Load {
   const { config, publish = {} } = stream;
   const patterns = patternsOf(config);
@@ -311,9 +336,7 @@ function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[
       copies.map((copy) => copy.config),
     ),
     ...[stream, ...copies].flatMap(({ consumers = [] }) => consumers.flatMap(filtersOf)),
-    ...[stream, ...copies].flatMap(
-      (each) => textOf(objectOf(each.config['subject_transform'])['src']) || [],
-    ),
+    ...[stream, ...copies].flatMap((each) => transformedBy(each.config)),
   ];
   const sizes = [publish.size ?? SIZE.default].flat().map((text) => {
     const bytes = parseSize(`${where}.publish.size`, text);

@@ -67,6 +67,7 @@ export const SLOW_FAULT = 'some checks during a fault';
 export const OLD_CONNECTIONS = 'old connections';
 export const RETURNS = 'lasting removals';
 export const UNCONFIRMED = 'a difference in one reading';
+const IDLE_FILTER = 'a filter or a transform';
 export const ACCOUNTING = 'the limits of servers and accounts';
 export const MIXED_WORK = 'some work between two upgrades';
 export const MIXED_KINDS = 'some kinds of request between two upgrades';
@@ -125,6 +126,7 @@ const REMARKS = new Map([
   [PERMANENT_ERRORS, ' (they were permanent, and no limit of the stream explains them)'],
   [IDS_AT_ONCE, ' (the second one failed, or got no response)'],
   [RETURNS, ' (messages came back that every replica had dropped)'],
+  [IDLE_FILTER, ' (no published subject reaches it: set publish.subjects)'],
   [ACCOUNTING, ' (a server counts other bytes as used or reserved than its streams explain)'],
   [UNCONFIRMED, ' (the next one did not show it)'],
   [MIXED_WORK, ' (it was not tried, or failed or fell behind without making a stall)'],
@@ -211,6 +213,7 @@ const NEVER_TESTED: Readonly<Record<string, (config: StreamConfig) => boolean>> 
   'direct publishes': (config) => hasSources(config) && isSet(config['subjects']),
   'reads and writes of objects': ({ name }) => name.startsWith('OBJ_'),
   schedules: (config) => config['allow_msg_schedules'] === true,
+  'fast batches': (config) => config['allow_batched'] === true,
   'republished messages': (config) => config['republish'] !== undefined,
 };
 /** The last text of every pass. */
@@ -339,7 +342,7 @@ function holdsForAll(topic: string): boolean {
   const isOfConsumer = [CONSUMER_KEY, SINGLE_PUSHES, WAITING_PULL].some((start) =>
     topic.startsWith(start),
   );
-  return EXCUSED.includes(topic) || isOfConsumer || topic in NEVER_TESTED;
+  return EXCUSED.includes(topic) || isOfConsumer || topic === IDLE_FILTER || topic in NEVER_TESTED;
 }
 
 /** The checks that the runs of this row have all left out, and that other runs have made. */
@@ -450,6 +453,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
     described.retention !== 'limits' &&
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,
+    stream.hasIdleFilter && IDLE_FILTER,
     ...[...left].map(({ topic }) => topic),
     load?.sizes.every((size) => size < HEADER_FROM_SIZE) === true && 'headers',
     ...Object.entries(NEVER_TESTED).map(([topic, isUsedBy]) => isUsedBy(config) && topic),

@@ -159,6 +159,37 @@ describe('a scenario with streams', () => {
     );
   });
 
+  it.each<[string, object, object, boolean]>([
+    ['its own transform', {}, { subject_transform: { src: 's.eu.*', dest: 'y' } }, false],
+    [
+      'a transform after that of its source',
+      { subject_transforms: [{ src: 's.>', dest: 'x.>' }] },
+      { subject_transform: { src: 'x.eu.*', dest: 'y' } },
+      true,
+    ],
+    [
+      'one that takes all of those',
+      { subject_transforms: [{ src: 's.>', dest: 'x.>' }] },
+      { subject_transform: { src: 'x.>', dest: 'y.>' } },
+      false,
+    ],
+    [
+      'a filter outside its source',
+      {
+        subject_transforms: [
+          { src: 's.a', dest: 'x' },
+          { src: 't.a', dest: 'y' },
+        ],
+      },
+      {},
+      true,
+    ],
+  ])('knows whether a message reaches %s', (_, source, settings, isIdle) => {
+    const copy = { config: { name: 'C', sources: [{ name: 'S', ...source }], ...settings } };
+    const plan = planOf({ streams: [{ config: { name: 'S', subjects: ['s.>'] } }, copy] });
+    expect(plan.streams.map(({ hasIdleFilter }) => hasIdleFilter)).toEqual([false, isIdle]);
+  });
+
   it.each<[string, object]>([
     ['servers', { servers: 2 }],
     ['streams[0].config.name', { streams: [{ config: {} }] }],
