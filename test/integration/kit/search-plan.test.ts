@@ -13,7 +13,7 @@ import {
 } from '../../../src/kit/service/search/blind-spots.js';
 import { withTermsDownstream } from '../../../src/kit/service/search/downstream.js';
 import { Coverage } from '../../../src/kit/service/search/coverage.js';
-import { gapsLeftOut } from '../../../src/kit/service/search/extra-points.js';
+import { gapsLeftOut } from '../../../src/kit/service/search/gaps.js';
 import type { FaultPoint, ServiceFault } from '../../../src/kit/service/search/fault-point.js';
 import { SERVICE_FAULTS } from '../../../src/kit/service/search/faults.js';
 import { missed, proved, type Proof } from '../../../src/kit/service/search/injection.js';

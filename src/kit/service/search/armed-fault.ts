@@ -22,6 +22,7 @@ import { isAtRest, type ArmOptions, type FaultPoint } from './fault-point.js';
 import {
   delaysRepeats,
   FAULTS,
+  isKillAfterTheEnd,
   isOutsideHandlers,
   isSlowToHeal,
   leavesMessage,
@@ -60,6 +61,8 @@ const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
 const AFTER_A_HANG_MS = 1_000;
 const UNTIMED = 'recoverWithin while lockstep waited to leave an instance alone';
+const NOT_HELD =
+  'some kills while later messages wait (the service did not finish the earlier ones without them in time)';
 const AWAIT_IT = 'await nats.settled() before the checks, and again after a request that they send';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
@@ -319,6 +322,8 @@ export class ArmedFault {
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
     if (isHeld && (this.#trigger.kind !== 'test' || isAtRest(this.#point)))
       await this.#untilPoint(watched, number);
+    if (number === hold && !this.isReached && isKillAfterTheEnd(this.#point.fault))
+      this.#unmet.push(NOT_HELD);
     // Any other message is sent during the fault.
     if (isHeld || (position === 'single' && hold === undefined)) {
       await this.#gate.pass(

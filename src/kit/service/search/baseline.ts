@@ -80,6 +80,8 @@ export interface Baseline {
   readonly slowestHandlerMs: number;
   /** After this silence the test takes a service for done. */
   readonly quietMs: number;
+  /** Whether the test has called `settled()`. */
+  readonly hasSettled?: boolean;
   /** The subjects that the test calls no work. */
   readonly heartbeats: readonly string[];
   readonly elapsedMs: number;
@@ -181,6 +183,7 @@ export async function observeBaseline(
   return {
     ...{ services, sentByTest, sentSingly, sends, listEnds, elapsedMs, isOpaque },
     quietMs: traffic.quietMs ?? QUIET_MS,
+    hasSettled: traffic.quietMs !== null,
     heartbeats: [...traffic.heartbeats],
     paced: null,
     servers: servers.length,

@@ -14,6 +14,10 @@ import { standbysOf } from './team-points.js';
 export const ANYTHING_ELSE =
   "what no search can see (lockstep's docs/search.md#what-the-search-cannot-see)";
 
+/** A trial ends with its test, also before a retry or a redelivery. */
+export const AFTER_THE_TEST =
+  'what the services do after the checks of the test (await nats.settled() before those)';
+
 /** Most points come from the frames of the first trial. */
 export const BEHIND_TLS =
   'work after a fault, and any fault that is aimed at a frame, a handler, a kind of message, a consumer or an idle reader of NATS (TLS hides them: search also without a setting such as verify_and_map, pinned_certs or certs)';

@@ -8,6 +8,7 @@ import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js'
 import { undividedPaths } from './between-messages.js';
 import {
   advisoryHandlers,
+  AFTER_THE_TEST,
   ANYTHING_ELSE,
   BEHIND_TLS,
   forwardedRequests,
@@ -29,9 +30,10 @@ import { repairedKinds } from './duplicates.js';
 import { AFTER_NOTICE } from './effects/rolling-restart.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
-import { extraPointsText, gapsLeftOut } from './extra-points.js';
+import { extraPointsText } from './extra-points.js';
 import type { FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
+import { gapsLeftOut } from './gaps.js';
 import { QUICK_MS, type Goal, type Point } from './goal.js';
 import type { Miss } from './injection.js';
 import { killGaps, killLags } from './kill-gaps.js';
@@ -176,6 +178,7 @@ export class Coverage {
       ...this.#faultsLeftOut(),
       ...this.#singleReplicas(),
       ...this.#failingHandlers(),
+      ...(this.#baseline.hasSettled === false ? [AFTER_THE_TEST] : []),
       ...streamedResponses(this.#baseline),
       ...repliesInParts(this.#baseline),
       ...forwardedRequests(this.#baseline),

@@ -3,12 +3,13 @@
  * code, and nothing outside the service need show that. So the quick faults come at each frame too.
  */
 import { groupBy } from '../../../base/collections.js';
-import { counted, listed } from '../../../base/text.js';
-import { messageKey, sourceKey } from '../proxy/in-hand.js';
+import { counted } from '../../../base/text.js';
+import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { isTriggeredBy, storedIn } from './frame-points.js';
+import { gapsIn } from './gaps.js';
 import type { Goal, Point, PointFinder } from './goal.js';
 import { comesAgain, earlyRule, endsAfter } from './publish-sites.js';
 import { numbersOf } from './sends.js';
@@ -25,45 +26,20 @@ export function atEachEnd(trigger: FaultTrigger): PointFinder {
 }
 
 /**
- * The same, and again while the test's later messages wait, if the service had the next one by then. It may have
- * finished that too, which would hide what it kept of this one only in memory.
+ * The same, and again for each message that it ends while the test's later ones wait, if the service had one of those
+ * by then. It may have finished that too, which would hide what it kept of the earlier one only in memory.
  */
 export function atEachEndAndGap(trigger: FaultTrigger): PointFinder {
   return ({ baseline }) => {
     const numberOf = numbersOf(baseline.services, baseline.sends);
     return baseline.services.flatMap((service) => {
-      const inputs = inputsIn(service.steps);
-      const receivedMs = new Map(inputs.map((step) => [numberOf(step), step.atMs]));
+      const gaps = groupBy(gapsIn(service.steps, numberOf), ({ end }) => end);
       return framesOf(trigger, service, baseline).flatMap(({ step, where }) => {
-        const next = (numberOf(step) ?? Infinity) + 1;
-        const hadNext = (receivedMs.get(next) ?? Infinity) <= step.atMs;
-        return (hadNext ? [0, next] : [0]).map((hold) => extraGoal(where, hold));
+        const holds = (gaps.get(step) ?? []).flatMap(({ hold }) => hold ?? []);
+        return [0, ...holds].map((hold) => extraGoal(where, hold));
       });
     });
   };
-}
-
-/** Only the test's own messages can wait. Others may always come together, so that no kill falls between them. */
-export function gapsLeftOut({ services, sends }: Baseline): string[] {
-  const numberOf = numbersOf(services, sends);
-  return services.flatMap(({ name, steps }) => {
-    const deliveries = steps.filter(
-      ({ kind, attempt = 1 }) => kind === 'delivery' && attempt === 1,
-    );
-    const nexts = new Map(
-      [...groupBy(deliveries, sourceKey).values()].flatMap((own) =>
-        own.slice(1).map((next, at) => [messageKey(own[at]!), next] as const),
-      ),
-    );
-    const together = steps.filter((step) => {
-      const next = step.kind === 'ack' ? nexts.get(messageKey(step)) : undefined;
-      return next !== undefined && next.atMs <= step.atMs && numberOf(next) === undefined;
-    });
-    const streams = [...new Set(together.map(({ stream }) => stream!))];
-    return streams.length === 0
-      ? []
-      : `a kill of ${name} between two messages of ${listed(streams)} that come together (publish them in the test, after its start)`;
-  });
 }
 
 /** At each publish of a handler. Only the ends of handlers tell those from a relay's, if a service has any. */

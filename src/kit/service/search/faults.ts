@@ -452,6 +452,12 @@ export function leavesMessage(fault: ServiceFault): boolean {
   return hits === 'process' && fault !== 'sigterm' && !isFinished;
 }
 
+/** Whether it follows the ack, the term or the reply that ends a message. */
+export function isKillAfterTheEnd(fault: ServiceFault): boolean {
+  const { hits, frame } = FAULTS[fault];
+  return hits === 'process' && frame?.passes === true && FINAL_FRAMES.includes(frame.at);
+}
+
 /** Whether the test's requests wait longer for their reply under it. */
 export function delaysRepeats(fault: ServiceFault): boolean {
   return ['publish', 'exchange', 'dependency'].includes(FAULTS[fault].hits);

@@ -1,5 +1,6 @@
 /** A test that waits between its messages, as with `settled()`, sends the later ones too late to overtake a redelivery. */
-import { messageKey, sourceKey } from '../proxy/in-hand.js';
+import { getOrInsert } from '../../../base/collections.js';
+import { messageKey } from '../proxy/in-hand.js';
 import type { Step } from '../proxy/traffic.js';
 import type { FaultTarget } from './injection.js';
 
@@ -8,7 +9,7 @@ export class Latecomers {
   /** The situations that this has left untested. */
   readonly unmet = new Set<string>();
   readonly #target: Pick<FaultTarget, 'parts' | 'stream'>;
-  /** By source: how many messages the test had sent at its first redelivery. */
+  /** By stream: how many messages the test had sent at its first redelivery. */
   readonly #sentAtRedelivery = new Map<string, number>();
 
   constructor(target: Pick<FaultTarget, 'parts' | 'stream'>) {
@@ -19,15 +20,15 @@ export class Latecomers {
   add(step: Step, left: () => readonly Step[]): void {
     if (step.kind !== 'delivery') return;
     const { sentByTest } = this.#target.parts.traffic;
-    const sent = this.#sentAtRedelivery.get(sourceKey(step));
     if ((step.attempt ?? 1) === 1) {
-      if (sentByTest > (sent ?? Infinity)) this.unmet.add(overtakingOf(step.stream!));
+      for (const [stream, sent] of this.#sentAtRedelivery)
+        if (sentByTest > sent) this.unmet.add(overtakingOf(stream));
       return;
     }
     const isLeft = left().some((each) => messageKey(each) === messageKey(step));
     // Amid a list, the test does not wait.
-    if (sent === undefined && isLeft && !this.#target.stream(step.stream!).isPublishing)
-      this.#sentAtRedelivery.set(sourceKey(step), sentByTest);
+    if (isLeft && !this.#target.stream(step.stream!).isPublishing)
+      getOrInsert(this.#sentAtRedelivery, step.stream!, () => sentByTest);
   }
 }
 
