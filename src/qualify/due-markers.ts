@@ -83,23 +83,23 @@ export function endlessMarkers({ ledger, markers, subjectOf }: Stream, overMs: n
 }
 
 /** The markers beside which each replica holds an earlier message of their subject. A marker says that there is none. */
-export function falseMarkers({ subjectOf }: Stream, copies: readonly ReportedCopy[]): Obstacle[] {
-  const [first = [], ...others] = copies.map(
-    ({ held, markers = new Map<number, string>(), before }) => {
-      const oldest = new Map<string | null, number>();
-      for (const [seq, message] of held)
-        if (message !== null) {
-          const subject = subjectOf(message);
-          oldest.set(subject, Math.min(seq, oldest.get(subject) ?? Infinity));
-        }
-      // A marker that came during the reading can follow a message that was read before it expired.
-      return [...markers].flatMap(([seq, subject]) =>
-        seq <= before.last && (oldest.get(subject) ?? Infinity) < seq ? seq : [],
-      );
-    },
+export function falseMarkers(
+  { markers, subjectOf }: Stream,
+  copies: readonly ReportedCopy[],
+): Obstacle[] {
+  if (markers.size === 0 || copies.length === 0) return [];
+  const refuters = copies.map(({ held, markers: own, before }) => {
+    const bySubject = groupBy([...held], ([, message]) => message && subjectOf(message));
+    const oldest = new Map(
+      Array.from(bySubject, ([subject, all]) => [subject, minOf(all.map(([seq]) => seq))]),
+    );
+    // A marker that came during the reading can follow a message that was read before it expired.
+    return (seq: number, subject: string): boolean =>
+      own?.has(seq) === true && seq <= before.last && (oldest.get(subject) ?? Infinity) < seq;
+  });
+  const seqs = [...markers].flatMap(([seq, { subject }]) =>
+    refuters.every((refutes) => refutes(seq, subject)) ? seq : [],
   );
-  const sets = others.map((seqs) => new Set(seqs));
-  const seqs = first.filter((seq) => sets.every((each) => each.has(seq)));
   return proven('changed', 'markers', seqs, (seq, amount) => {
     const what = `${counted(amount, 'delete marker')} for a subject that still has a message`;
     return `it holds ${what}, such as ${grouped(seq)}`;

@@ -79,6 +79,7 @@ it.each<[string, heldBy: number[][], last: number, amounts: number[]]>([
   ['it came during the reading', [[1], [1]], 2, []],
 ])('a subject has the marker 3, and %s', (_, heldBy, last, amounts) => {
   const stream = streamOf('abca');
+  stream.markers.set(3, { subject: 'a', storedMs: 0 });
   const state = { first: 1, last, messages: 2 };
   const copies = heldBy.map((seqs, at) => ({
     server: `n${at + 1}`,

@@ -92,7 +92,7 @@ onServers('the readings of a stream', () => {
       return false;
     });
     const { summary } = await runHarmed({ servers: 1, streams: [{ config: { name: 'ONCE' } }] });
-    expect(summary.verdict).toBe('held');
+    expect(summary.verdict, summary.streams[0]?.reasons.join()).toBe('held');
     expect(summary.notTestedByStream['ONCE']).toContain(UNCONFIRMED);
   });
 
