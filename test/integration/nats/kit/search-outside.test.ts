@@ -225,8 +225,12 @@ onServers('the search outside NATS', () => {
           await nats.settled();
           expect(store.keys).toEqual(expect.arrayContaining(ids));
         };
-        const { lines } = await searches.search(test, { only: ['killBeforeDependencyRequest'] });
-        expect(lines[0]).toMatch(/^failed at .*receive 2, /);
+        const progress: string[] = [];
+        const { lines } = await searches.search(test, {
+          only: ['killBeforeDependencyRequest'],
+          onProgress: (line) => progress.push(line),
+        });
+        expect(lines[0], progress.join('\n')).toMatch(/^failed at .*receive 2, /);
         expect(lines[0]).toMatch(trial);
       },
     );
