@@ -16,6 +16,7 @@ import { runProgram } from '../../support/program.js';
 import { brokenFiles } from './broken-files.js';
 
 const COUNT_MAX = 1e9;
+/** Of processor time, because CI runs this at a low priority. */
 const HANG_MS = 10_000;
 const COMMAND = new URL('../../../src/cli/main.js', import.meta.url).href;
 const { stderr, stdout } = process;
@@ -52,7 +53,7 @@ async function expectRefusal(path: string, nth: number): Promise<void> {
   stderr.write = (chunk) => (printed.err += String(chunk)) !== '';
   process.argv = [process.execPath, 'lockstep', 'run', path, '--on', 'sim'];
   process.exitCode = 0;
-  const startedAt = performance.now();
+  const before = process.cpuUsage();
   try {
     await import(`${COMMAND}?${nth}`);
   } finally {
@@ -62,7 +63,9 @@ async function expectRefusal(path: string, nth: number): Promise<void> {
   if (process.exitCode !== EXIT_USAGE) throw new Error(`exit code ${process.exitCode}`);
   if (printed.out !== '') throw new Error(`unexpected output: ${printed.out}`);
   if (!/^lockstep: [^\n]+\n$/.test(printed.err)) throw new Error(`not one line: ${printed.err}`);
-  if (performance.now() - startedAt > HANG_MS) throw new Error(`took more than ${HANG_MS} ms`);
+  const { user, system } = process.cpuUsage(before);
+  if ((user + system) / 1_000 > HANG_MS)
+    throw new Error(`took more than ${HANG_MS} ms of processor time`);
 }
 
 /** Any error counts here. If it is the wrong kind of error, the command's exit code shows that. */
