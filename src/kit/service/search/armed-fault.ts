@@ -322,8 +322,7 @@ export class ArmedFault {
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
     if (isHeld && (this.#trigger.kind !== 'test' || isAtRest(this.#point)))
       await this.#untilPoint(watched, number);
-    if (number === hold && !this.isReached && isKillAfterTheEnd(this.#point.fault))
-      this.#unmet.push(NOT_HELD);
+    if (number === hold && this.#comesTooLateFor(hold)) this.#unmet.push(NOT_HELD);
     // Any other message is sent during the fault.
     if (isHeld || (position === 'single' && hold === undefined)) {
       await this.#gate.pass(
@@ -332,6 +331,12 @@ export class ArmedFault {
       );
     }
     this.#trigger.noteSent(number);
+  }
+
+  /** Whether a kill that was to precede this message has yet to come. A point at that very message needs it. */
+  #comesTooLateFor(number: number): boolean {
+    if (this.isReached || !isKillAfterTheEnd(this.#point.fault)) return false;
+    return inputsBefore(this.#point, number, this.#expected) > 0;
   }
 
   /** Keeps `nats.service()` from returning during a fault at this moment, so that all work follows it. */

@@ -101,6 +101,19 @@ onServers('the order and the pace of a test', () => {
       expect(notTested.join().includes('that overtake a redelivery of JOBS')).toBe(waits);
     });
 
+    it('a kill after the last message does not count as one that came too late', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        const stream = await nats.stream(JOBS);
+        const env = { BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        for (const job of jobs(3)) await stream.publish(job);
+        await nats.settled();
+      };
+      const { verdict, notTested } = await searches.search(test, { only: ['killAfterAck'] });
+      expect(verdict).toBe('ok');
+      expect(notTested.join()).not.toContain('while later messages wait');
+    });
+
     it('recoverWithin does not blame a service whose test sent nothing in time', async () => {
       const test: SearchedTest = async ({ nats }) => {
         nats.arm({ fault: 'killBeforeAck', nth: 1 }, { recoverWithin: '2s' });
