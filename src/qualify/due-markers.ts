@@ -82,7 +82,7 @@ export function endlessMarkers({ ledger, markers, subjectOf }: Stream, overMs: n
   });
 }
 
-/** The markers beside which each replica holds an earlier message of their subject. A marker says that there is none. */
+/** A delete marker means that its subject is empty. Reports the markers whose subject still has an earlier message on every replica. */
 export function falseMarkers(
   { markers, subjectOf }: Stream,
   copies: readonly ReportedCopy[],

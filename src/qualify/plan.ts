@@ -257,23 +257,22 @@ function planStream(
       : each,
   );
   const load = inputs.length === 0 ? loadIn(stream) : null;
-  const arriving = inputsOf({ ...config, subject_transform: undefined }).flatMap(
-    ({ name, selection }) =>
-      storedIn(named(name)!).flatMap((subject) =>
-        selection.selects(subject) ? selection.rewritten(subject)! : [],
-      ),
-  );
-  const taken = inputs.map(({ selection, from }) => ({
-    filters: selection.subjects,
-    subjects: storedIn(from),
-  }));
-  const hasIdleFilter = [
-    ...taken,
-    { filters: transformedBy(config), subjects: load?.subjects ?? arriving },
-  ].some(({ filters, subjects }) =>
-    filters.some((filter) => !subjects.some((subject) => matches(filter, subject))),
-  );
+  const hasIdleFilter = isAnyIdle(config, load, (name) => storedIn(named(name)!));
   return { where, config, consumers: filtered, load, hasIdleFilter };
+}
+
+/** Whether its transform, or a filter with which it copies, gets no message. @param storedIn  the subjects of an origin */
+function isAnyIdle(config: Json, load: Load | null, storedIn: (name: string) => string[]): boolean {
+  const isIdleOn = (subjects: readonly string[]) => (filter: string) =>
+    !subjects.some((subject) => matches(filter, subject));
+  const inputs = inputsOf({ ...config, subject_transform: undefined });
+  const arriving = inputs.flatMap(({ name, selection }) =>
+    storedIn(name).flatMap((each) => (selection.selects(each) ? selection.rewritten(each)! : [])),
+  );
+  return (
+    inputs.some(({ name, selection }) => selection.subjects.some(isIdleOn(storedIn(name)))) ||
+    transformedBy(config).some(isIdleOn(load?.subjects ?? arriving))
+  );
 }
 
 function checkOrigins(where: string, config: Json, origins: readonly StreamConfig[]): void {

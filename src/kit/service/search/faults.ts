@@ -447,9 +447,7 @@ export function isOutage(fault: ServiceFault): boolean {
 
 /** Whether it kills a process before that has finished its message. */
 export function leavesMessage(fault: ServiceFault): boolean {
-  const { hits, frame } = FAULTS[fault];
-  const isFinished = frame?.passes === true && frame.at !== 'publish';
-  return hits === 'process' && fault !== 'sigterm' && !isFinished;
+  return FAULTS[fault].hits === 'process' && fault !== 'sigterm' && !isKillAfterTheEnd(fault);
 }
 
 /** Whether it follows the ack, the term or the reply that ends a message. */

@@ -7,8 +7,14 @@ import type { Baseline } from './baseline.js';
 import { holdsPartOfItsBatch } from './batches.js';
 import { withinLimit } from './extra-points.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
-import { delaysRepeats, FAULTS, isOutage, isOutsideHandlers, leavesMessage } from './faults.js';
-import { FINAL_FRAMES } from './frame-points.js';
+import {
+  delaysRepeats,
+  FAULTS,
+  isKillAfterTheEnd,
+  isOutage,
+  isOutsideHandlers,
+  leavesMessage,
+} from './faults.js';
 import { goalsWith, type Goal } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { overtakenGoals } from './overtaking.js';
@@ -97,8 +103,7 @@ function planAimed(baseline: Baseline, options: PlanOptions): AimedPlan {
 /** Whether it comes after the answer to the test's last message, which may be the only one of its kind. */
 function followsAllWork(point: FaultPoint, baseline: Baseline): boolean {
   const { services, streams, sends, sentByTest } = baseline;
-  const { frame } = FAULTS[point.fault];
-  if (frame?.passes !== true || !FINAL_FRAMES.includes(frame.at)) return false;
+  if (!isKillAfterTheEnd(point.fault)) return false;
   const service = services.find(({ name }) => name === point.service);
   const struck = service && inputAt(point, service, streams);
   return struck !== undefined && numbersOf(services, sends)(struck) === sentByTest;
