@@ -6,6 +6,7 @@ import { toErrorData } from '../base/errors.js';
 import { disposeAll } from '../io/closing.js';
 import { onEachBreak } from '../nats/connect/reconnect.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { reached } from '../nats/jetstream/placement.js';
 import type { Testbed } from '../testbed/testbed.js';
 import type { Disturbances } from './disturbances.js';
 
@@ -46,7 +47,7 @@ export class Entrances implements AsyncDisposable {
       const dial = (): Promise<JetStreamAdmin> =>
         JetStreamAdmin.open({ ...bed.settings, servers: [url] }, signal);
       this.#dials.set(name, dial);
-      const client = await dial();
+      const client = await reached(dial, signal);
       this.#clients.set(name, client);
       void onEachBreak(client.connection, () =>
         this.#breaks.push({ server: name, atMs: Date.now() }),

@@ -7,6 +7,7 @@ import { counted, duration, listed } from '../base/text.js';
 import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
 import { passes, poll, refuseIfEnded, unlessAborted } from '../io/waits.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { reached } from '../nats/jetstream/placement.js';
 import { complaintOf } from '../nats/servers/monitor.js';
 import type { Reason } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
@@ -159,7 +160,7 @@ export class Runner {
     await using reader =
       consumers.length + tailed.length === 0
         ? null
-        : await JetStreamAdmin.open(bed.settings, signal);
+        : await reached(() => JetStreamAdmin.open(bed.settings, signal), signal);
     for (const client of [clients.admin, reader])
       if (client !== null) entrances.follow(client.connection);
     for (const consumer of consumers) void consumer.serve(reader!, signal);

@@ -7,7 +7,7 @@ import { closingOnError, disposeAll } from '../../io/closing.js';
 import type { Settings } from '../../nats/connect/settings.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
-import { placed } from '../../nats/jetstream/placement.js';
+import { placed, reached } from '../../nats/jetstream/placement.js';
 import type { FaultedServers } from '../../testbed/fault-targets.js';
 import type { Testbed } from '../../testbed/testbed.js';
 import type { ReplicaObservation } from './observer.js';
@@ -50,11 +50,15 @@ export interface DeploymentClients extends AsyncDisposable {
 
 /** Errors: those of openConnection. */
 export async function connectTo(
-  { settings }: Pick<Deployment, 'settings'>,
+  { settings, servers }: Pick<Deployment, 'settings' | 'servers'>,
   signal?: AbortSignal,
 ): Promise<DeploymentClients> {
-  const access = await JetStreamAccess.open(settings, signal);
-  const admin = await closingOnError(access, () => JetStreamAdmin.open(settings, signal));
+  const opened = <T>(open: () => Promise<T>): Promise<T> =>
+    servers === null ? open() : reached(open, signal);
+  const access = await opened(() => JetStreamAccess.open(settings, signal));
+  const admin = await closingOnError(access, () =>
+    opened(() => JetStreamAdmin.open(settings, signal)),
+  );
   return { access, admin, [Symbol.asyncDispose]: () => disposeAll([admin, access]) };
 }
 

@@ -18,6 +18,19 @@ export const CONNECT_WITHIN_MS = 5_000;
 const PLACED_WITHIN_MS = 20_000;
 
 /**
+ * Opens a first connection to servers that lockstep has started. They are known to run, so a time-out
+ * says only that the machine has stood still.
+ *
+ * Errors: those of the last attempt; interrupted.
+ */
+export function reached<T>(open: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  return withRetries(() => {
+    refuseIfEnded(signal);
+    return open();
+  });
+}
+
+/**
  * Creates a stream on servers that have just met. A repeated request creates it only once.
  *
  * Errors: those of the last request; interrupted.
@@ -43,10 +56,11 @@ export async function untilPlaceable(
   const name = `LOCKSTEP_${randomUUID()}`;
   const config = { name, subjects: [name], storage: 'memory', num_replicas: replicas };
   try {
-    await using admin = await JetStreamAdmin.open({
-      ...settings,
-      timeoutMs: Math.max(settings.timeoutMs, CONNECT_WITHIN_MS),
-    });
+    const timeoutMs = Math.max(settings.timeoutMs, CONNECT_WITHIN_MS);
+    await using admin = await reached(
+      () => JetStreamAdmin.open({ ...settings, timeoutMs }),
+      signal,
+    );
     await placed(() => admin.createStream(config), signal);
     await withRetries(() => admin.deleteStream(name));
   } catch (error) {

@@ -41,5 +41,10 @@ export async function runHarmed(
   });
   over.abort();
   await harming;
+  const { faults, reasons } = result.summary;
+  if (faults.length < plan.faults.length)
+    throw new Error(
+      `the run ended before its faults: ${reasons.map(({ text }) => text).join('; ')}`,
+    );
   return result;
 }

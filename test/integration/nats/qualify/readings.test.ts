@@ -96,6 +96,20 @@ onServers('the readings of a stream', () => {
     expect(summary.notTestedByStream['ONCE']).toContain(UNCONFIRMED);
   });
 
+  it('begin although each first connection times out, as after a standstill', async () => {
+    const open = JetStreamAdmin.open.bind(JetStreamAdmin);
+    let attempts = 0;
+    vi.spyOn(JetStreamAdmin, 'open').mockImplementation((...given) =>
+      // Those of the run itself, of its only server and of its consumers.
+      ++attempts <= 6 && attempts % 2 === 1
+        ? Promise.reject(new LockstepError('timeout', 'no server answered within 5s'))
+        : open(...given),
+    );
+    const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect([summary.verdict, summary.reasons]).toEqual(['held', []]);
+  });
+
   it('do not blame a copy for what its origin refuses', async () => {
     const streams = [
       { name: 'FULL', max_msgs: 5, discard: 'new' },
