@@ -93,11 +93,13 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
   }
 
   /**
-   * Purges the messages of one subject, those below a sequence, or both. Returns how many were removed.
+   * Purges what a filter selects, what lies below a sequence, or both. `keep` spares the last ones. Returns how many were removed.
    */
   async purge(
     stream: string,
-    what: { readonly filter: string } | { readonly seq: number; readonly filter?: string },
+    what:
+      | { readonly filter: string; readonly keep?: number }
+      | { readonly seq: number; readonly filter?: string },
   ): Promise<number> {
     const { purged } = await this.request(`STREAM.PURGE.${stream}`, what);
     return numberOf(purged);

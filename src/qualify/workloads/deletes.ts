@@ -32,6 +32,10 @@ const OLD_MS = 5_000;
 const KINDS = { delete: 6, erase: 3, 'purge a subject': 2, purge: 1 };
 type Kind = keyof typeof KINDS;
 
+/** The purges without a sequence: of a whole subject, of all but its last message, and of the subjects below it. */
+const FORMS = ['whole', 'keep', 'wildcard'] as const;
+type Form = (typeof FORMS)[number];
+
 /** What a pass names, unless one after the faults had a message to remove, and one to keep at its bound. */
 const PURGES = { all: 'purges of all subjects', subject: 'purges of one subject' } as const;
 
@@ -79,7 +83,7 @@ class Deletes implements Client {
   /** A purge beyond this sequence would hide how the removal of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
-  #hasPurgedWhole = false;
+  readonly #dueForms = new Set(FORMS);
   /** After the faults: the request that has failed. A new one would find nothing left to remove. */
   #open: (() => Promise<unknown>) | null = null;
   readonly #kinds: Deck<Kind>;
@@ -269,25 +273,32 @@ class Deletes implements Client {
     const subject = subjectOf(own[0] ?? known[this.#rounds % known.length]!);
     await this.#purgeFirst(own, known[0]!, subject);
     if (this.#read !== null && this.#untestedPurges.has(PURGES.subject)) await this.#purgeNew();
-    if (this.#read !== null && !this.#hasPurgedWhole) await this.#purgeWhole();
+    if (this.#read !== null) for (const form of this.#dueForms) await this.#purgeOwn(form);
   }
 
   /** A purge without a sequence also takes what comes later, so its subject is used only once. Its neighbours have to stay. */
-  async #purgeWhole(): Promise<void> {
+  async #purgeOwn(form: Form): Promise<void> {
     const { publisher, configs } = this.#context;
     if (configs().some((config) => withoutOwnSubjects(config) !== null)) return;
     const subject = ownSubject(configs()[0]!, `whole-${this.#removals.length}`)!;
     const below = `${subject}.x`;
     const takesBelow = patternsOf(configs()[0]!).some((pattern) => matches(pattern, below));
+    if (form === 'wildcard' && !takesBelow) return;
     const longer = ownSubject(configs()[0]!, `whole-${this.#removals.length}x`)!;
-    let end = 0;
-    for (const each of [longer, ...(takesBelow ? [below] : []), subject, subject]) {
+    const seqs: number[] = [];
+    for (const each of [...(takesBelow ? [below] : []), subject, subject, longer]) {
       const { seq } = await publisher.publish(each, SIZE_MIN);
       if (seq === null) return;
-      end = seq + 1;
+      seqs.push(seq);
     }
-    await this.#untilAnswered(() => this.#purge(end, subject, { filter: subject }));
-    this.#hasPurgedWhole = true;
+    const last = seqs.at(-2)!;
+    const purges = {
+      whole: () => this.#purge(last + 1, subject, { filter: subject }),
+      keep: () => this.#purge(last, subject, { filter: subject, keep: 1 }),
+      wildcard: () => this.#purge(last, below, { filter: `${subject}.>` }),
+    };
+    await this.#untilAnswered(purges[form]);
+    this.#dueForms.delete(form);
   }
 
   /** The older messages are gone or are evidence, so it purges new ones, on a subject of their own. */

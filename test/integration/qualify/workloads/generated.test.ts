@@ -166,6 +166,7 @@ async function symptomsOf(
 }
 
 const LATE_PURGES: Clients = { workloads: ['deletes'], perRound: 8, pauseMs: 1_000, series: 20 };
+const DEEP_PURGES: Clients = { ...LATE_PURGES, config: { subjects: ['s.>'] } };
 /** Its limit leaves no older message to purge. */
 const NEW_PURGES: Clients = { ...LATE_PURGES, config: { max_msgs: 8 }, series: 1 };
 const BUGS: [bug: string, symptom: string, Clients][] = [
@@ -225,6 +226,11 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['ignores late purges of one subject', 'revived', NEW_PURGES],
   ['ends late purges of one subject one too soon', 'revived', NEW_PURGES],
   ['once purges one more of one subject', 'lost', NEW_PURGES],
+  ['purges what it has to keep', 'lost', LATE_PURGES],
+  ['keeps the last of all subjects', 'lost', LATE_PURGES],
+  ['keeps one too many', 'revived', LATE_PURGES],
+  ['purges a wildcard literally', 'revived', DEEP_PURGES],
+  ['purges the subject before a wildcard', 'lost', DEEP_PURGES],
   ['finds an old message only at the second attempt', 'misreported', LATE_PURGES],
   ['erases the message before an old one too', 'lost', LATE_PURGES],
   ['expires early', 'lost', { workloads: ['timeToLive'] }],

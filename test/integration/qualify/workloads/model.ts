@@ -7,6 +7,7 @@ import type { StoredMessage } from '../../../../src/core/stream/types.js';
 import { API_ERROR } from '../../../../src/nats/assumptions.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import type { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
+import { matches } from '../../../../src/verify/selection.js';
 
 export interface Stored {
   readonly seq: number;
@@ -203,11 +204,20 @@ export class Model {
 
   purge(
     _: string,
-    { seq: below = Infinity, filter }: { seq?: number; filter?: string },
+    { seq: below = Infinity, filter, keep = 0 }: { seq?: number; filter?: string; keep?: number },
   ): Promise<void> {
-    const { length } = [...this.messages.values()].filter(
-      ({ seq, subject }) => seq < below && subject === (filter ?? subject),
-    );
+    const selects = (subject: string): boolean =>
+      this.#has('purges a wildcard literally')
+        ? subject === (filter ?? subject)
+        : matches(filter ?? '>', subject) ||
+          (this.#has('purges the subject before a wildcard') && filter === `${subject}.>`);
+    const all = [...this.messages.values()];
+    const selected = all.filter(({ seq, subject }) => seq < below && selects(subject));
+    const { length } = selected;
+    if (keep > 0 && !this.#has('purges what it has to keep')) {
+      const counted = this.#has('keeps the last of all subjects') ? all : selected;
+      below = counted.at(-keep - Number(this.#has('keeps one too many')))?.seq ?? 0;
+    }
     if (this.#has('refuses purges') || (length > 1 && this.#has('purges one message at most')))
       return Promise.reject(new LockstepError('timeout', REFUSAL));
     return this.#ask(() => {
@@ -217,7 +227,7 @@ export class Model {
         below--;
       if (this.isLossy && filter === undefined && this.#has('forgets a purge in a fault')) return;
       for (const { seq, subject } of this.messages.values())
-        if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
+        if (seq < below && selects(subject) && !this.#has('ignores removals'))
           this.messages.delete(seq);
       if (
         this.#overSeq < Infinity &&
