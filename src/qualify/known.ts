@@ -6,6 +6,7 @@ import { FULL_REFUSAL } from './config.js';
 import { EVERYWHERE, UNMARKED } from './differences.js';
 import type { Finding } from './findings.js';
 import { CATCH_UP_RETRY, SEQUENCE_MISMATCH } from './log-signs.js';
+import { AFTER_A_CONFLICT, IN_PROCESS } from './workloads/message-ids.js';
 import { PUSHED_OUT } from './workloads/rules.js';
 
 type Likeness = Pick<
@@ -132,6 +133,12 @@ const KNOWN: readonly KnownBug[] = [
       symptom === 'lost' &&
       (parts.includes('duplicates') || parts.includes('new messages')) &&
       !traits.includes('1 replica'),
+  },
+  {
+    title: 'A refused compare-and-set uses up its message id',
+    since: [2, 11],
+    before: [2, 12],
+    isLike: ({ text }) => text.includes(AFTER_A_CONFLICT) && text.includes(IN_PROCESS),
   },
   {
     title: 'A consumer waits for deleted messages',

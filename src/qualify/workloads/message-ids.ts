@@ -11,7 +11,7 @@ import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.j
 import { isScaled, isSet } from '../config.js';
 import { EXPIRY_GRACE_MS, type LimitPeriod } from '../limits.js';
 import type { Published } from '../ledger.js';
-import type { Sent } from '../publisher.js';
+import { EXPECTED_REVISION, type Sent } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { asCopied, asQueue, excludes } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
@@ -30,7 +30,8 @@ const PROBED_IDS = 100;
 /** Each step then repeats this many from before the window. */
 const EXPIRED_IDS = 5;
 
-const IN_PROCESS = `(${API_ERROR.messageIdInFlight})`;
+export const IN_PROCESS = `(${API_ERROR.messageIdInFlight})`;
+export const AFTER_A_CONFLICT = 'with the id of a refused compare-and-set, ';
 
 /** Two ids in ten differ only behind this. */
 const LONG_PREFIX = 'long-'.repeat(14);
@@ -55,6 +56,8 @@ interface Id {
   readonly named: Set<number>;
   /** The first attempt whose answer "duplicate" named none. */
   unnamed?: Published;
+  /** Its first message was refused for its revision. */
+  hadConflict?: boolean;
 }
 
 class MessageIds implements Client {
@@ -66,6 +69,8 @@ class MessageIds implements Client {
   readonly #outlived: number[] = [];
   /** The acknowledged sequences that a later answer "duplicate" did not name. */
   readonly #unnamed = new Set<number>();
+  /** The messages that had an id and expected an old revision. */
+  readonly #stale: Published[] = [];
   #unanswered: Id | null = null;
   #turns = 0;
   #hasFailedAtOnce = false;
@@ -141,6 +146,15 @@ class MessageIds implements Client {
           return `it called ${counted(amount, 'message id')} a duplicate before it had stored it: ${example}`;
         },
       ),
+      ...proven(
+        'overwritten',
+        'message ids',
+        this.#stale.flatMap((message) => seen.seqOf(message) ?? []),
+        (seq, amount) => {
+          const what = `${counted(amount, 'message')} with an id and an old revision`;
+          return `it took ${what}, the first as ${grouped(seq)}`;
+        },
+      ),
       ...proven('misreported', 'originals', misplaced, (seq, amount) => {
         const what = `${counted(amount, 'duplicate')} the sequence of another message`;
         return `it gave ${what}, the first is ${grouped(seq)}`;
@@ -163,7 +177,22 @@ class MessageIds implements Client {
       if (failure !== null) return failure;
       unproved.delete(id);
     }
-    return await this.#sendTwiceAtOnce(this.#add());
+    return (await this.#sendAfterConflict(fresh)) ?? (await this.#sendTwiceAtOnce(this.#add()));
+  }
+
+  /** A writer that loses a compare-and-set repeats its id, so that refusal may not use it up. */
+  async #sendAfterConflict({ attempts }: Id): Promise<string | null> {
+    const rival = attempts.find(({ seq }) => (seq ?? 0) > 1);
+    if (rival === undefined || this.#stale.some(({ isRejected }) => isRejected)) return null;
+    const id = this.#add();
+    const headers = { 'Nats-Msg-Id': id.name, [EXPECTED_REVISION]: String(rival.seq! - 1) };
+    const { message, failure, isConflict } = await this.#context.publisher.send(
+      rival.subject,
+      headers,
+    );
+    this.#stale.push(message);
+    id.hadConflict = isConflict;
+    return isConflict ? await this.#send(id) : failure;
   }
 
   /** The second one arrives before the first is stored. It may not be stored too, and a pass names a failure. */
@@ -207,7 +236,7 @@ class MessageIds implements Client {
     else if (duplicateOf !== null) this.#noteNamed(id, message, duplicateOf);
     this.#unanswered = failure === null ? null : id;
     if (failure === null) this.confirmed++;
-    return failure;
+    return failure !== null && id.hadConflict === true ? `${AFTER_A_CONFLICT}${failure}` : failure;
   }
 
   #noteNamed({ attempts, named }: Id, { sentMs }: Published, seq: number): void {

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { knownBugOf } from '../../../src/qualify/known.js';
 import { streamsRunJunit } from '../../../src/qualify/report/run.js';
 import type { Symptom } from '../../../src/qualify/symptoms.js';
+import { AFTER_A_CONFLICT } from '../../../src/qualify/workloads/message-ids.js';
 import type { FaultKind } from '../../../src/scenario/types.js';
 
 const PAGE = readFileSync('docs/server-bugs.md', 'utf8');
@@ -94,6 +95,17 @@ it.each([
   const text = `its consumer c reports messages that it does not deliver: ${counts}`;
   const finding = { traits: 'stream', consumer: 'c', workloads: [workload], text };
   const title = knownBugOf({ ...finding, symptom: 'undelivered' }, version);
+  expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
+});
+
+it.each([
+  [`${AFTER_A_CONFLICT}in process (10158)`, '2.11.17', true],
+  [`${AFTER_A_CONFLICT}in process (10158)`, '2.12.0', false],
+  [`${AFTER_A_CONFLICT}no response`, '2.11.17', false],
+  ['in process (10158)', '2.11.17', false],
+])('a step that fails "%s" on %s is a bug of the manual: %s', (text, version, is) => {
+  const finding = { traits: 'stream, replicated', consumer: null, text };
+  const title = knownBugOf({ ...finding, symptom: 'unavailable' }, version);
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
 });
 

@@ -217,6 +217,8 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     'lost',
     { config: { max_msgs: 3 }, workloads: ['messageIds'], pauseMs: 1 },
   ],
+  ['ignores the revision beside an id', 'overwritten', { workloads: ['messageIds'] }],
+  ['keeps the id of a conflict', 'lost', { workloads: ['messageIds'] }],
   ['refuses purges', 'unavailable', { workloads: ['deletes'] }],
   ['ignores late purges of all subjects', 'revived', LATE_PURGES],
   ['ignores late purges of one subject', 'revived', LATE_PURGES],

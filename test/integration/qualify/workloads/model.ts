@@ -333,6 +333,7 @@ export class Model {
     const isFirst = !this.isLossy && !this.#written.has(message.subject);
     if (!this.isLossy) this.#written.add(message.subject);
     const isLax = (): boolean =>
+      (id !== '' && this.#has('ignores the revision beside an id')) ||
       (!this.isLossy && this.#has('ignores revisions after the faults')) ||
       (!this.isLossy &&
         Number(expected) === earlier.at(-2)?.seq &&
@@ -358,6 +359,8 @@ export class Model {
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     if (isStale && !this.#has('ignores revisions') && !isLax() && !isInvented()) {
       this.#refused.set(message.subject, message);
+      if (id !== '' && this.#has('keeps the id of a conflict'))
+        this.#ids.set(id, { seq: 0, subject: message.subject, atMs: Date.now() });
       if (this.#has('stores what it refuses')) this.#store(message);
       if (!this.isLossy && this.#has('spends a sequence on a conflict')) this.#last++;
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
