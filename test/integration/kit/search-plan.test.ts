@@ -140,7 +140,7 @@ it('random kills fall into both halves of the handler of each kind, for drawn se
 
 it('the first of the messages that queue gets kills too, since all handlers may have begun with it', () => {
   const points = pointsOf(baselineOf(work([150, 150], 'serial', () => 0)), 'randomKill');
-  expect(points.filter(({ at, nth }) => at === undefined && nth === 1)).toHaveLength(2 * 5 + 1);
+  expect(points.filter(({ at, nth }) => at === undefined && nth === 1)).toHaveLength(3 * 5 + 1);
 });
 
 it.each([
@@ -1313,13 +1313,16 @@ it.each([
   expect(points.flatMap(({ hold = 0 }) => (hold > 0 && hold < 9 ? hold : []))).toEqual(holds);
 });
 
-it('newer messages also overtake one of each kind whose handler has only begun', () => {
+it('newer messages also overtake one of each kind whose handler has begun, at each of its kills', () => {
   const baseline = baselineOf(work([20, 20], 'serial', (at) => at % 2));
   const held = pointsOf(baseline, 'randomKill').filter(({ hold = 0 }) => hold > 0 && hold < 9);
-  expect(held).toMatchObject([
-    { subject: 'in.created', delay: '1ms', hold: 4 },
-    { subject: 'in.paid', delay: '1ms', hold: 5 },
-  ]);
+  const delaysAt = (subject: string, hold: number): number[] =>
+    held.flatMap((each) =>
+      each.subject === subject && each.hold === hold ? parseInt(each.delay!) : [],
+    );
+  expect(delaysAt('in.created', 4)).toEqual([1, 4, 9, 14, 19]);
+  expect(delaysAt('in.paid', 5)).toEqual([1, 3, 8, 13, 18]);
+  expect(held).toHaveLength(10);
 });
 
 it('a handler gets a kill at its start also if all later messages wait anyway', () => {
@@ -1696,6 +1699,26 @@ describe('the extra points', () => {
     const { trials } = planSearch(baselineOf(work([20, 20], 'serial')), options);
     const held = trials.filter(({ goal, point }) => goal.isExtra === true && point.hold !== 0);
     expect(held.map(({ point }) => point.hold)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  });
+
+  it.each([
+    ['killBeforeAck', 'serial'],
+    ['killBeforePublish', 'serial'],
+    ['killAfterPublish', 'serial'],
+    ['killAfterPublish', 'overlapping'],
+  ] as const)('let all later messages overtake each %s of %s handlers', (fault, order) => {
+    const messages = work([50, 50], order, () => 0);
+    const publishes = messages.map(({ beganMs }, at): TimedStep => {
+      const fields = { label: `out ${at}`, subject: 'in.out', atMs: beganMs + 25 };
+      return { service: 'shop', kind: 'publish', isLost: false, ...fields };
+    });
+    const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
+    const options = { ...optionsOf(fault), extraPoints: 25 };
+    const { trials } = planSearch(baselineOf(messages, { steps }), options);
+    const held = trials.filter(({ goal, point }) => goal.isExtra === true && point.hold !== 0);
+    expect(held.map(({ point }) => [point.nth, point.hold])).toEqual(
+      messages.slice(1).map((_, at) => [at + 1, at + 2]),
+    );
   });
 
   it('cannot fall between messages that the test has not sent', () => {

@@ -5,7 +5,7 @@
 import { groupBy } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import { sourceKey } from '../proxy/in-hand.js';
-import { inputsIn, type TimedStep } from '../proxy/traffic.js';
+import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { isTriggeredBy, storedIn } from './frame-points.js';
@@ -39,6 +39,48 @@ export function atEachEndAndGap(trigger: FaultTrigger): PointFinder {
         return [0, ...holds].map((hold) => extraGoal(where, hold));
       });
     });
+  };
+}
+
+/**
+ * The same points, and again while the test's later messages wait, if the service had one of those by the end of that
+ * delivery. Otherwise they come again behind it, and none meets what its handler has left half done.
+ */
+export function alsoOvertaken(trigger: FaultTrigger, find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    const { baseline } = setting;
+    const numberOf = numbersOf(baseline.services, baseline.sends);
+    const found = new Set(goals.map(({ points }) => JSON.stringify(points[0])));
+    const overtaken = baseline.services.flatMap((service) => {
+      const holdAt = holdRule(service.steps, numberOf);
+      return framesOf(trigger, service, baseline).flatMap(({ step, site, where }) => {
+        const hold = found.has(JSON.stringify({ ...where, hold: 0 })) ? holdAt(step, site) : null;
+        return hold === null || hold > baseline.sentByTest ? [] : extraGoal(where, hold);
+      });
+    });
+    return [...goals, ...overtaken];
+  };
+}
+
+/** Returns the first of the test's messages that a frame does not need; null: none of those had come. */
+function holdRule(
+  steps: readonly TimedStep[],
+  numberOf: (step: Step) => number | undefined,
+): (frame: TimedStep, site: Site<TimedStep>) => number | null {
+  const ends = endsAfter(steps);
+  const holds = new Map(gapsIn(steps, numberOf).map(({ end, hold }) => [end, hold]));
+  const bySource = groupBy(inputsIn(steps), sourceKey);
+  return (frame, site) => {
+    const end = frame.handling === undefined ? ends.get(frame)?.[0] : frame;
+    const hold = end?.stream === undefined ? null : (holds.get(end) ?? null);
+    if (hold === null || end === frame) return hold;
+    // Where handlers overlap, a publish can belong to a later message than the one that ends next.
+    const inputs = bySource.get(sourceKey(end!)) ?? [];
+    const share = Math.min(1, inputs.length / site.steps.length);
+    const own = inputs[Math.ceil((site.steps.indexOf(frame) + 1) * share) - 1];
+    return Math.max(hold, ((own && numberOf(own)) ?? 0) + 1);
   };
 }
 
@@ -111,12 +153,12 @@ function framesOf(
   { name: service, steps }: KnownService,
   { streams }: Baseline,
   rule: Rule = () => () => true,
-): { readonly step: TimedStep; readonly where: Point }[] {
+): { readonly step: TimedStep; readonly site: Site<TimedStep>; readonly where: Point }[] {
   const frames = steps.filter((step) => isTriggeredBy(trigger, step));
   return sitesIn(frames, streams).flatMap((site) => {
     const isMeant = rule(site);
     return site.steps.flatMap((step, at) =>
-      isMeant(step) ? { step, where: { service, ...site.where, nth: site.places[at]! } } : [],
+      isMeant(step) ? { step, site, where: { service, ...site.where, nth: site.places[at]! } } : [],
     );
   });
 }

@@ -24,7 +24,13 @@ import {
   atDependencyRequests,
   forOutages,
 } from './exchange-points.js';
-import { atEachEnd, atEachEndAndGap, atEachOwedPublish, atEachPublish } from './extra-points.js';
+import {
+  alsoOvertaken,
+  atEachEnd,
+  atEachEndAndGap,
+  atEachOwedPublish,
+  atEachPublish,
+} from './extra-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { alsoWithoutBreak, atFrames, FINAL_FRAMES } from './frame-points.js';
 import type { PointFinder } from './goal.js';
@@ -108,7 +114,7 @@ function killBeforeEnd(at: FaultTrigger, happens: string, finds: string): Search
     frame: { at, passes: false },
     hits: 'process',
     points: alsoDueAtStart(at, atFrames(at, { tries: 1, edges: ['first', 'last'] })),
-    extraPoints: alsoDueAtStart(at, atEachEnd(at)),
+    extraPoints: alsoOvertaken(at, alsoDueAtStart(at, atEachEnd(at))),
     effect: killUntilDue,
     proof: whileDue(ending.endedWithoutTheFrame),
     happens,
@@ -123,7 +129,7 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
     frame: { at, passes: true },
     hits: 'process',
     points: atFrames(at, { tries, edges: FINAL_FRAMES.includes(at) ? ['late', 'last'] : ['last'] }),
-    extraPoints: FINAL_FRAMES.includes(at) ? atEachEndAndGap(at) : atEachPublish,
+    extraPoints: FINAL_FRAMES.includes(at) ? atEachEndAndGap(at) : alsoOvertaken(at, atEachPublish),
     effect: kill,
     proof: ending.endedInTime,
     happens: `The service is killed, and its ${frame} arrives.`,
@@ -175,7 +181,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       atFrames('publish', { tries: 1, toStream: true, edges: ['last'] }),
       alsoDueInHandlers('publish', atFrames('publish', { tries: 1, edges: ['last'] })),
     ),
-    extraPoints: atEachPublish,
+    extraPoints: alsoOvertaken('publish', atEachPublish),
     effect: async (on) =>
       await (on.point.refusedFirst === true ? killWhileRefused(on) : killUntilDue(on)),
     proof: (seen, on) =>

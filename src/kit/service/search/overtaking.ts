@@ -2,7 +2,7 @@
 import { groupBy } from '../../../base/collections.js';
 import type { Baseline } from './baseline.js';
 import type { ServiceFault } from './fault-point.js';
-import type { Goal } from './goal.js';
+import type { Goal, Point } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { numbersOf } from './sends.js';
 import { causeRule } from './sites.js';
@@ -13,6 +13,8 @@ const BEFORE_THE_EFFECT: readonly ServiceFault[] = [
   'killBeforePublish',
   'loseDependencyRequest',
 ];
+/** These also leave a handler half done, in another way at each of their moments. */
+const HALFWAY: readonly ServiceFault[] = ['randomKill', 'killBeforeDependencyResponse'];
 const START = '1ms';
 
 /**
@@ -24,42 +26,59 @@ export function overtakenGoals(
   goals: readonly Goal[],
   baseline: Baseline,
 ): Goal[] {
-  const isEarly = BEFORE_THE_EFFECT.includes(fault);
-  if (fault !== 'killBeforeAck' && !isEarly) return [];
+  const [isEarly, isHalfway] = [BEFORE_THE_EFFECT.includes(fault), HALFWAY.includes(fault)];
+  if (fault !== 'killBeforeAck' && !isEarly && !isHalfway) return [];
+  const found = candidatesIn(fault, goals, baseline);
+  if (fault === 'killBeforeAck') return found.flatMap(({ goal, held }) => repeated(goal, held));
+  // Only a stream brings a message back after later ones.
+  const stored = found.filter(({ isStored }) => isStored);
+  const early = firstsBy(isEarly ? stored : [], ({ kind }) => kind).flatMap(({ goal, held }) => {
+    const isLater = fault === 'randomKill' && (goal.points[0]!.delay ?? START) !== START;
+    return repeated(goal, { ...held, ...(isLater && { delay: START }) });
+  });
+  const halfway = firstsBy(
+    stored.filter(({ goal }) => isHalfway && goal.points[0]!.hold !== 0),
+    ({ kind, goal: { points } }) => [kind, points[0]!.delay, points[0]!.exchange],
+  );
+  return [...early, ...halfway.flatMap(({ goal, held }) => repeated(goal, held))];
+}
+
+interface Candidate {
+  readonly goal: Goal;
+  /** Empty: all later messages wait anyway. */
+  readonly held: Pick<Point, 'hold'>;
+  readonly kind: unknown;
+  readonly isStored: boolean;
+}
+
+function candidatesIn(
+  fault: ServiceFault,
+  goals: readonly Goal[],
+  baseline: Baseline,
+): Candidate[] {
   const { services, streams, sends, sentByTest } = baseline;
   const numberOf = numbersOf(services, sends);
-  const found = goals.flatMap((goal) => {
-    const [where] = goal.points;
-    const point = { fault, ...where };
+  return goals.flatMap((goal) => {
+    const point = { fault, ...goal.points[0] };
     const service = services.find(({ name }) => name === point.service)!;
     const struck = point.at === 'ready' ? undefined : inputAt(point, service, streams);
     if (struck === undefined || goal.path !== undefined || point.dueAtStart === true) return [];
-    // Only a stream brings a message back after later ones.
-    if (isEarly && struck.stream === undefined) return [];
     const hold = (numberOf(struck) ?? Infinity) + 1;
-    const changes = {
-      ...(hold < (withHold(point, baseline).hold ?? sentByTest) && { hold }),
-      ...(fault === 'randomKill' && (point.delay ?? START) !== START && { delay: START }),
-    };
+    const held = hold < (withHold(point, baseline).hold ?? sentByTest) ? { hold } : {};
     // A handler may begin at its delivery or after the one before it, and several may publish on one subject.
     const { service: name, stream, consumer, subject, dependency, at } = point;
-    const kind = [
-      name,
-      stream,
-      consumer,
-      subject,
-      dependency,
-      at,
-      causeRule(service.steps, streams)(struck),
-    ];
-    return { goal, changes, kind: JSON.stringify(kind) };
+    const cause = causeRule(service.steps, streams)(struck);
+    const kind = [name, stream, consumer, subject, dependency, at, cause];
+    return { goal, held, kind, isStored: struck.stream !== undefined };
   });
-  const firsts = Array.from(groupBy(found, ({ kind }) => kind).values(), ([first]) => first!);
-  return (isEarly ? firsts : found)
-    .filter(({ changes }) => Object.keys(changes).length > 0)
-    .map(({ goal, changes }) => ({
-      ...goal,
-      points: [{ ...goal.points[0], ...changes }],
-      isRepeat: true,
-    }));
+}
+
+function firstsBy(all: readonly Candidate[], keyOf: (each: Candidate) => unknown): Candidate[] {
+  const groups = groupBy(all, (each) => JSON.stringify(keyOf(each)));
+  return Array.from(groups.values(), ([first]) => first!);
+}
+
+function repeated(goal: Goal, changes: Point): Goal[] {
+  if (Object.keys(changes).length === 0) return [];
+  return [{ ...goal, points: [{ ...goal.points[0], ...changes }], isRepeat: true }];
 }
