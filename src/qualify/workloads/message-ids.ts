@@ -177,7 +177,7 @@ class MessageIds implements Client {
       if (failure !== null) return failure;
       unproved.delete(id);
     }
-    return (await this.#sendAfterConflict(fresh)) ?? (await this.#sendTwiceAtOnce(this.#add()));
+    return (await this.#sendTwiceAtOnce(this.#add())) ?? (await this.#sendAfterConflict(fresh));
   }
 
   /** A writer that loses a compare-and-set repeats its id, so that refusal may not use it up. */

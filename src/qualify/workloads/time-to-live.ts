@@ -6,7 +6,7 @@
 import { maxOf } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { discardsOld } from '../../verify/retention.js';
-import { factsOfConfig } from '../config.js';
+import { factsOfConfig, limitOf } from '../config.js';
 import { TTL_HEADER, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS, configsIn, EXPIRY_GRACE_MS } from '../limits.js';
 import { newestMarkers } from '../markers.js';
@@ -49,6 +49,7 @@ class TimeToLive implements Client {
   readonly #shortLived = new Map<Published | null, number>();
   readonly #seconds: Deck<number>;
   #kind: string | undefined;
+  #turns = 0;
   /** The times that only the first step after the faults has, until it succeeds. */
   readonly #unproved = new Set(SECONDS.slice(1));
   /** The subject that only the first acknowledged message has. */
@@ -127,7 +128,9 @@ class TimeToLive implements Client {
       const needsLone = this.#loneSubject === undefined && this.#markerMs > 0;
       if (needsLone) return await this.#send(SECONDS[0]!, LONE);
       const seconds = this.#seconds.draw();
-      return await (seconds === PLAIN.seconds ? this.#sendPlain() : this.#send(seconds));
+      return await (seconds === PLAIN.seconds
+        ? this.#sendPlain()
+        : this.#send(seconds, this.#tokenOf(seconds)));
     }
     for (const seconds of this.#unproved) {
       const failure = await this.#send(seconds);
@@ -135,6 +138,14 @@ class TimeToLive implements Client {
       this.#unproved.delete(seconds);
     }
     return (await this.#send(SECONDS[0]!)) ?? (await this.#send(LONG_SECONDS));
+  }
+
+  /** A limit for each subject would replace a message before its time, so every second one gets a subject to itself. */
+  #tokenOf(seconds: number): string {
+    const isLimited = this.#context
+      .configs()
+      .some((config) => limitOf(config, 'max_msgs_per_subject') < Infinity);
+    return isLimited && ++this.#turns % 2 === 0 ? `ttl${seconds}-${this.#turns}` : `ttl${seconds}`;
   }
 
   async #sendPlain(): Promise<string | null> {

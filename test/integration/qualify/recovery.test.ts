@@ -460,8 +460,8 @@ it('an id is repeated within a window that an update has raised', async () => {
     await stream.workloads.get('messageIds')!.load!.step();
   }
   const ids = send.mock.calls.map(([, headers]) => headers['Nats-Msg-Id']);
-  // Each step also sends two new ids twice.
-  expect(ids).toEqual([0, 0, 1, 1, 0, 2, 2, 3, 3].map((nth) => `id-${nth}`));
+  // Each step also sends two new ids twice, and one with an old revision until that is refused.
+  expect(ids).toEqual([0, 0, 1, 1, 2, 0, 3, 3, 4, 4, 5].map((nth) => `id-${nth}`));
 });
 
 it('lifecycle updates a consumer only after a check', async () => {
