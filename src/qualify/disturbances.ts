@@ -255,6 +255,11 @@ export class Disturbances {
     });
   }
 
+  /** When the faults of a stream began that can lose messages or move leaders. */
+  startsMsOf(name: string): number[] {
+    return this.#upsetsOf([name]).map(({ fromMs }) => fromMs);
+  }
+
   #upsetsOf(names: readonly string[]): Upset[] {
     return [...this.#upsets.values()].filter(({ streams = names }) =>
       streams.some((name) => names.includes(name)),

@@ -19,6 +19,7 @@ import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
 import type { Absence, Disturbances } from './disturbances.js';
+import { Drains } from './drains.js';
 import type { Inventory } from './inventory.js';
 import { untilFollowing } from './mixed-followers.js';
 import { MixedLeaders } from './mixed-leaders.js';
@@ -110,6 +111,7 @@ export class FaultSchedule {
   /** Those that are due, in order. */
   readonly #upgrades: Progress[] = [];
   readonly #mixedLeaders: MixedLeaders;
+  readonly #drains: Drains;
   #startedMs = 0;
 
   constructor(options: ScheduleOptions) {
@@ -117,6 +119,7 @@ export class FaultSchedule {
     this.#options = options;
     for (const fault of plan.faults) this.#progress.set(fault.id, progressOf(fault));
     this.#mixedLeaders = new MixedLeaders([...streams.values()], admin, disturbances);
+    this.#drains = new Drains([...streams.values()], plan.faults, monitor);
     const isReplicated = (name: string): boolean => replicasOf(streams.get(name)!.config) > 1;
     this.#injector = new ServerInjector({
       seed: plan.seed,
@@ -250,6 +253,7 @@ export class FaultSchedule {
     };
     outcome.reason = this.#awaitsScaling(fault) ? null : this.#lackOfReplicas(fault);
     if (outcome.reason !== null) return;
+    if (!isUrgent) await this.#drains.before(fault);
     const fromMs = Date.now();
     try {
       if (await this.#injector.injectWhenPossible(fault, { withinMs: TARGET_WAIT_MS, look }))
@@ -368,6 +372,7 @@ export class FaultSchedule {
     if (event.kind === 'harness') onError(new LockstepError('harness', event.reason));
     if (event.kind !== 'exit') return;
     const server = bed.serverOf(event.slot);
+    this.#drains.noteExit(server);
     for (const progress of this.#progress.values()) {
       const isThawed = progress.outcome.kind === 'freeze' && progress.cutOff.includes(server);
       progress.cutOff = progress.cutOff.filter((each) => each !== server);

@@ -104,6 +104,8 @@ export class Publisher {
   readonly namedStreams = new Map<string, number>();
   /** The sequences of messages whose repetitions were acknowledged with them, and not called duplicates. */
   readonly unflagged: number[] = [];
+  /** `run` sends nothing before this time. */
+  pausedUntilMs = 0;
   #published = 0;
   lastError = 'no response';
 
@@ -117,6 +119,11 @@ export class Publisher {
   /** Those that its load returns to. */
   get subjects(): string[] {
     return [...new Set(this.#load.subjects)];
+  }
+
+  /** Whether a message can get a subject of its own. */
+  get hasOwnSubjects(): boolean {
+    return this.#load.wildcards.length > 0;
   }
 
   get sizes(): readonly number[] {
@@ -147,6 +154,7 @@ export class Publisher {
     const untried = [...new Set(sizes)];
     const firsts: Promise<void>[] = [];
     while (await passes((1_000 * perTick) / rate, signal)) {
+      if (Date.now() < this.pausedUntilMs) continue;
       const { ofLoad } = entrances;
       for (let left = Math.max(perTick, untried.length); left > 0; left--) {
         const ways = ofLoad.filter((each) => pendingOn(each).size < PENDING_MAX);

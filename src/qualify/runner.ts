@@ -12,7 +12,7 @@ import { complaintOf } from '../nats/servers/monitor.js';
 import type { Reason } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
 import { Testbed, type ServerSetup } from '../testbed/testbed.js';
-import { firstSeqOf, isQueue, originsOf, refusingLimits } from './config.js';
+import { factsOfConfig, firstSeqOf, isQueue, originsOf, refusingLimits } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
 import { miscounting } from './accounting.js';
 import { Backlog, keepsBacklog } from './backlog.js';
@@ -25,15 +25,17 @@ import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { causesIn } from './findings.js';
 import { Entrances } from './entrances.js';
 import { fillBlocks } from './fill.js';
+import { overfillIdleSubject } from './idle-subject.js';
 import { inTurns } from './in-turns.js';
 import { Inventory } from './inventory.js';
 import { judgeStreams } from './judge.js';
 import { foundInStore } from './ledger.js';
+import { removesMessages } from './limits.js';
 import { untestedInOutages } from './outages.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
-import { ACCOUNTING, BACKLOG, SKIPPABLE, TAIL_ORDER } from './untested.js';
+import { ACCOUNTING, BACKLOG, SKIPPABLE, TAIL_ORDER, UNREACHED_LIMITS } from './untested.js';
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
@@ -176,6 +178,7 @@ export class Runner {
       signal,
     });
     this.blocks = Object.fromEntries([...streams.keys()].map((name) => [name, blocks.of(name)]));
+    await unlessAborted(this.#prepare([...streams.values()]), signal);
     this.#options.onPhase?.('publishing');
     const onError = (error: LockstepError): void => this.#end.abort(error);
     const schedule = new FaultSchedule({
@@ -219,6 +222,9 @@ export class Runner {
       for (const client of own) pushAll(untested, client.untested ?? []);
     await inTurns([...streams.values()], (stream) => {
       pushAll(stream.untested, untestedInCalms(stream, disturbances));
+      // What workloads have removed says nothing about them.
+      if (removesMessages({ facts: factsOfConfig(stream.config) }) && !stream.mayHaveReachedLimits)
+        stream.untested.push(UNREACHED_LIMITS);
     });
     const miscounted = await miscounting(inventory, signal);
     for (const { name, untested } of streams.values())
@@ -301,6 +307,17 @@ export class Runner {
       }
     });
     await Promise.all(waits);
+  }
+
+  async #prepare(streams: readonly TestedStream[]): Promise<void> {
+    for (const stream of streams.filter(({ origin }) => origin === null)) {
+      const family = streams.filter((each) => each === stream || each.origins.includes(stream));
+      const configs = family.flatMap(({ name, config }) =>
+        [{}, ...updatesOf(this.#plan, name)].map((changes) => ({ ...config, ...changes })),
+      );
+      await overfillIdleSubject(stream, configs);
+      for (const client of stream.clients) await client.prepare?.(this.#plan.seed);
+    }
   }
 
   async #publishThrough(

@@ -21,7 +21,8 @@ import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import { PERMANENT_ERRORS } from './refusals.js';
 import type { StreamsSummary } from './run.js';
-import { CONSUMER_KEY, SINGLE_PUSHES, WAITING_PULL } from './workloads/consumer.js';
+import { CONSUMER_KEY, OPEN_AT_FAULTS, SINGLE_PUSHES, WAITING_PULL } from './workloads/consumer.js';
+import { UNUPDATED } from './workloads/lifecycle.js';
 import { WORKLOADS } from './workloads/list.js';
 import { IDS_AT_ONCE } from './workloads/message-ids.js';
 import { MARKER_EXPIRY } from './workloads/time-to-live.js';
@@ -60,6 +61,8 @@ export const EMPTIED = 'the counts and the gets';
 export const BACKLOG = 'a backlog through a fault';
 export const FOLLOWERS_BACKLOG = "the followers' backlog";
 export const DRAINING = 'faults without a backlog';
+export const EMPTY_RESTART = 'a restart of the empty queue';
+export const UNREACHED_LIMITS = 'the limits';
 export const INFO = 'the info';
 export const TAIL_ORDER = 'the order of ephemeral deliveries';
 export const CALM_WORK = 'some work without a fault';
@@ -104,6 +107,8 @@ const IMPLIED_BY = new Map([
   [DEPOSING, ['freeze', 'partition']],
   [OUTAGES.none, ['kill', 'stop', 'lame duck', 'wipe', 'freeze']],
   [OUTAGES.leader, [OUTAGES.none]],
+  [EMPTY_RESTART, [DRAINING]],
+  [OPEN_AT_FAULTS, [BACKLOG]],
 ]);
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -138,6 +143,9 @@ const REMARKS = new Map([
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
   [FOLLOWERS_BACKLOG, ' (their counts included other messages)'],
   [DRAINING, ' (an even seed keeps none)'],
+  [EMPTY_RESTART, ' (an even seed empties it for the first kill or stop)'],
+  [OPEN_AT_FAULTS, ' (with an odd seed the workers keep one, if the limits allow it)'],
+  [UNUPDATED, ' (an odd seed updates them first)'],
   [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [OUTAGES.none, ' (add a kill without restartAfter)'],
@@ -288,7 +296,7 @@ export function untestedOf(
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
       hasHeld && read.some(({ missed }) => missed > 0) && SKIPPED,
       hasHeld && read.some(({ repeated }) => repeated > 0) && REPEATED,
-      !hasRemoved && removesMessages({ facts: factsOfConfig(config) }) && 'the limits',
+      !hasRemoved && removesMessages({ facts: factsOfConfig(config) }) && UNREACHED_LIMITS,
       configs.some((each) => refusingLimits(each).has(FULL)) &&
         (result?.refusedAsFull ?? 0) === 0 &&
         WHEN_FULL,

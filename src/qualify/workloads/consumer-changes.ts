@@ -63,28 +63,43 @@ export function changedSettings(reported: Json, wanted: Json, sent: Json): strin
   );
 }
 
-/**
- * @param sent  the configuration with which it was created
- * @param answer  the same as the servers confirmed it
- */
-export function drawConsumerChanges(prng: Prng, sent: Json, answer: Json): Json {
+/** `labels`: nothing that has an effect on deliveries. `limits`: each of those settings gets another value. */
+export type Extent = 'labels' | 'drawn' | 'limits';
+
+interface Settings {
+  /** The configuration with which it was created. */
+  readonly sent: Json;
+  /** The same as the servers confirmed it. */
+  readonly answer: Json;
+  /** The changes since then. */
+  readonly confirmed: Json;
+}
+
+export function drawConsumerChanges(
+  prng: Prng,
+  { sent, answer, confirmed }: Settings,
+  extent: Extent,
+): Json {
   const pending = numberOf(answer['max_ack_pending']);
-  const draws: readonly (Json | false)[] = [
-    { sample_freq: prng.pick('samples', ['10%', '100%']) },
-    // The first backoff takes the place of `ack_wait`.
-    !('backoff' in sent) && { ack_wait: prng.pick('wait', [1e9, 2e9]) },
-    // Only a server that knows metadata reports it.
-    'metadata' in answer && { metadata: { drawn: String(prng.below('metadata', 1_000)) } },
-  ];
-  const drawn = draws.filter((draw) => draw !== false).filter(() => prng.chance('setting', 1, 2));
-  const description = `changed ${prng.below('description', 1_000)}`;
-  // The limits of its stream may forbid more than it has, and a change of them changes the default.
-  const most = pending > 0 && {
-    max_ack_pending: Math.min(pending, prng.pick('pending', [5, 100, pending, pending])),
+  const isDrawn = (): boolean => prng.chance('setting', 1, 2);
+  const valueOf = (key: string, values: readonly number[]): number => {
+    const present = numberOf(confirmed[key] ?? answer[key]);
+    const others = values.filter((value) => extent === 'drawn' || value !== present);
+    return extent === 'labels' || others.length === 0 ? present : prng.pick(key, others);
   };
+  // The limits of its stream may forbid more than it has, and a change of them changes the default.
+  const limits = [5, 100, pending, pending].map((each) => Math.min(pending, each));
+  const lower = pending > 1 && pending <= 5 ? [pending - 1] : [];
+  // The first backoff takes the place of `ack_wait`.
+  const changesWait =
+    !('backoff' in sent) && (extent === 'drawn' ? isDrawn() : extent === 'limits');
   return {
-    description,
-    ...most,
-    ...Object.fromEntries(drawn.flatMap((draw) => Object.entries(draw))),
+    description: `changed ${prng.below('description', 1_000)}`,
+    ...(pending > 0 && { max_ack_pending: valueOf('max_ack_pending', [...limits, ...lower]) }),
+    ...(changesWait && { ack_wait: valueOf('ack_wait', [1e9, 2e9]) }),
+    ...(isDrawn() && { sample_freq: prng.pick('samples', ['10%', '100%']) }),
+    // Only a server that knows metadata reports it.
+    ...('metadata' in answer &&
+      isDrawn() && { metadata: { drawn: String(prng.below('metadata', 1_000)) } }),
   };
 }

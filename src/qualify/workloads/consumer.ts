@@ -27,7 +27,7 @@ import {
   WAIT_NS_MAX,
   type ConsumerPlan,
 } from './consumer-config.js';
-import { drawConsumerChanges } from './consumer-changes.js';
+import { drawConsumerChanges, type Extent } from './consumer-changes.js';
 import { ConsumerReplicas, stateOf } from './consumer-replicas.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { FlowControl } from './flow-control.js';
@@ -48,11 +48,14 @@ const CARELESS_ONE_IN = { first: 20, again: 4 };
 const LAPSES_MAX = 10;
 /** It also loses deliveries in a row, and may outlast the faults. */
 const DROPPED_MIN = { gaps: 4, deliveries: 10 };
+/** Under a lower `max_ack_pending`, a worker that always has an open message would hardly get on. */
+const KEEPS_ONE_FROM = 10;
 const DEFAULT_PENDING_LIMIT = 1_000;
 /** A longer wait is an incident. */
 const FOR_A_REDELIVERY = { withinMs: 3_000 + WAIT_NS_MAX / 1e6, everyMs: 20 };
 export const WAITING_PULL = 'a waiting pull of the consumer ';
 export const SINGLE_PUSHES = 'single pushes of the consumer ';
+export const OPEN_AT_FAULTS = 'an open message at each fault';
 export const CONSUMER_KEY = "the consumers' ";
 
 export interface ConsumerResult {
@@ -75,6 +78,8 @@ export class TestedConsumer implements Client, Changeable {
   readonly sent: Json & { readonly durable_name: string };
   /** The same as the servers confirmed it. */
   answer: Json = {};
+  /** Its worker acknowledges each delivery of the load at once. */
+  isCareful = false;
   /** Each redelivery, and as a failure each delivery after which it owes one. */
   readonly redeliveries: Record<Cause, (Attempt & { readonly seq: number })[]> = {
     'the ack wait': [],
@@ -84,8 +89,10 @@ export class TestedConsumer implements Client, Changeable {
   readonly #refused = new Set<Published>();
   /** The mistakes that its worker has yet to make since the faults, or since the latest update. */
   #dueMistakes = [...MISTAKES];
-  /** By when the messages that its worker has ignored are due again. */
-  #ignoredUntilMs = 0;
+  /** Its worker always has an open message during the faults. */
+  #keepsOneOpen = false;
+  /** When it last ignored a delivery. */
+  #ignoredMs = 0;
   #withheld: () => readonly Published[] = () => [];
   /** The changes that its replicas may have, the confirmed ones first. */
   #changes: readonly Json[] = [{}];
@@ -146,8 +153,11 @@ export class TestedConsumer implements Client, Changeable {
     const isPendingSet = this.#pendingLimitAfter({}) < Infinity;
     const hasWaited = this.#probed !== 'nothing';
     const wasFilled = this.#probed === 'open messages' && maxOf(this.#pendingLimits) <= FILLED_MAX;
-    const { isStruck } = this.#context.disturbances;
+    const { disturbances, stream } = this.#context;
+    const { isStruck } = disturbances;
     return [
+      !disturbances.startsMsOf(stream).every((atMs) => this.#deliveries.hadOpen(atMs)) &&
+        OPEN_AT_FAULTS,
       (!hasWaited || this.#longPull!.hasSkipped) &&
         `${this.#isPush ? SINGLE_PUSHES : WAITING_PULL}${this.name}`,
       hasWaited &&
@@ -169,6 +179,11 @@ export class TestedConsumer implements Client, Changeable {
   /** Whether a delivery to its waiting worker took long, and still came. */
   get wasLate(): boolean {
     return this.#longPull?.wasLate === true;
+  }
+
+  /** By when the messages that its worker has ignored are due again. */
+  get #ignoredUntilMs(): number {
+    return this.#ignoredMs + WAIT_NS_MAX / 1e6;
   }
 
   get #isPush(): boolean {
@@ -221,6 +236,11 @@ export class TestedConsumer implements Client, Changeable {
     this.answer = objectOf(created['config']);
   }
 
+  /** Other bugs need a consumer that has finished its work, so the seeds take turns. */
+  prepare(seed: number): void {
+    this.#keepsOneOpen = seed % 2 === 1;
+  }
+
   /** An update has to keep an open message. A repeat of the confirmed ones counts too, once a later one has come. */
   async leaveOneOpen(): Promise<void> {
     const [subject] = subjectsFor(this.#context, (message) => this.selects(message));
@@ -247,13 +267,13 @@ export class TestedConsumer implements Client, Changeable {
     };
   }
 
-  async change(): Promise<void> {
+  async change(extent: Extent): Promise<void> {
     const { admin, stream, prng } = this.#context;
     const [confirmed = {}] = this.#changes;
     const repeated = this.#repeated;
     const changes = repeated ?? {
       ...confirmed,
-      ...drawConsumerChanges(prng, this.sent, this.answer),
+      ...drawConsumerChanges(prng, { sent: this.sent, answer: this.answer, confirmed }, extent),
     };
     [this.#changes, this.#repeated] = [[confirmed, changes], changes];
     await admin.createDurable(stream, { ...this.sent, ...changes }, true);
@@ -276,7 +296,7 @@ export class TestedConsumer implements Client, Changeable {
     const pauses = {
       limit: this.#pendingLimitAfter({}),
       waitMs: this.#shortestWaitNs / 1e6,
-      isWanted: () => this.#context.disturbances.areOn,
+      isWanted: () => this.#context.disturbances.areOn && !this.isCareful,
     };
     await Promise.all([
       consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal),
@@ -478,7 +498,7 @@ export class TestedConsumer implements Client, Changeable {
       return nak();
     }
     this.#leftOpen = message;
-    this.#ignoredUntilMs = Date.now() + WAIT_NS_MAX / 1e6;
+    this.#ignoredMs = Date.now();
     this.#redeliveryLimits.noteIgnored(message, delivery, waitMs);
   }
 
@@ -509,8 +529,20 @@ export class TestedConsumer implements Client, Changeable {
       return disturbances.overMs > 0 && isFirst && mayReturn
         ? this.#dueMistakes.shift()
         : undefined;
-    if (!isFirst && !mayReturn) return undefined;
+    if (this.isCareful || (!isFirst && !mayReturn)) return undefined;
+    if (mayReturn && this.#keepsOpen(message, isFirst)) return 'the ack wait';
     return MISTAKES[prng.below('mistake', CARELESS_ONE_IN[isFirst ? 'first' : 'again'])];
+  }
+
+  /** An ignored message stays open for an ack wait. A new one takes over after half of that, so that the ack floor moves. */
+  #keepsOpen(message: Published, isFirst: boolean): boolean {
+    const waitMs = Math.max(STEADY_WAIT_NS, this.#shortestWaitNs) / 1e6;
+    return (
+      this.#keepsOneOpen &&
+      Date.now() > this.#ignoredMs + waitMs * (isFirst ? 0.5 : 0.9) &&
+      (isFirst || this.#left(message) > 1) &&
+      minOf(this.#pendingLimits) >= KEEPS_ONE_FROM
+    );
   }
 
   selects(message: Published): boolean {

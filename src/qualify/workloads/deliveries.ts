@@ -216,6 +216,14 @@ export class Deliveries {
     return this.#fates.get(message)?.ackedMs ?? Infinity;
   }
 
+  /** Whether the worker had a message at this time that it acknowledged later. */
+  hadOpen(atMs: number): boolean {
+    return [...this.firstsMs].some(([message, firstMs]) => {
+      const ackedMs = this.ackedMs(message);
+      return firstMs < atMs && atMs < ackedMs && ackedMs < Infinity;
+    });
+  }
+
   /** How many more deliveries of a message the worker may get. */
   left(message: Published, maxDeliver: number): number {
     return Math.max(0, maxDeliver - (this.#fates.get(message)?.deliveries ?? 0));

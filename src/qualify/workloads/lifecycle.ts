@@ -5,6 +5,7 @@
  * later, but alike on every replica. So its stream or consumer is left alone from then on, apart
  * from the two oldest ones after the faults.
  */
+import { getOrInsert } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { listed } from '../../base/text.js';
@@ -13,12 +14,15 @@ import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { changedKeys, differs, isQueue, replicasOf, withoutKeys } from '../config.js';
 import type { Obstacle } from '../symptoms.js';
-import { changedSettings, wantedSettings } from './consumer-changes.js';
+import { changedSettings, wantedSettings, type Extent } from './consumer-changes.js';
 import type { Changeable, Client, Context, Workload } from './workload.js';
 
 /** With this many streams and consumers beside the oldest ones, one is deleted before another is created. */
 const LIVING_MAX = 4;
 const PENDING = 'max_ack_pending';
+
+/** As a pass names it. */
+export const UNUPDATED = 'a fault after an update of each consumer';
 
 export const lifecycle: Workload = {
   topic: 'changes of consumers',
@@ -49,7 +53,9 @@ class Lifecycle implements Client {
     inARow: 1,
     step: () => this.#step(),
   };
-  readonly untested: string[] = [];
+  readonly #untested: string[] = [];
+  /** When the first update of each consumer was confirmed. */
+  readonly #updatedMs = new Map<Changeable, number>();
   readonly #context: Context;
   #kind: string | undefined;
   readonly #assets: Asset[] = [];
@@ -64,6 +70,27 @@ class Lifecycle implements Client {
   constructor(context: Context) {
     this.#context = context;
     this.#replicas = replicasOf(context.configs()[0]!);
+  }
+
+  get untested(): string[] {
+    const { consumers, disturbances } = this.#context;
+    const { lastUpsetMs } = disturbances;
+    const isLate = (each: Changeable): boolean =>
+      (this.#updatedMs.get(each) ?? Infinity) > lastUpsetMs;
+    return lastUpsetMs > 0 && consumers().some(isLate)
+      ? [...this.#untested, UNUPDATED]
+      : this.#untested;
+  }
+
+  /** An update can make up for what the creation has left out, so the seeds take turns. */
+  async prepare(seed: number): Promise<void> {
+    for (const consumer of seed % 2 === 1 ? this.#context.consumers() : [])
+      await this.#update(consumer, 'labels').catch(() => undefined);
+  }
+
+  async #update(consumer: Changeable, extent: Extent): Promise<void> {
+    await consumer.change(extent);
+    getOrInsert(this.#updatedMs, consumer, () => Date.now());
   }
 
   async audit(): Promise<Obstacle[]> {
@@ -144,7 +171,7 @@ class Lifecycle implements Client {
       await this.#set(this.#add(lacking), 'created');
     } else if (changed.length > 0 && prng.chance('read', 1, 3)) {
       this.#kind = 'update a consumer';
-      await prng.pick('consumer', changed).change();
+      await this.#update(prng.pick('consumer', changed), 'drawn');
     } else if (living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2))) {
       const kind = prng.chance('consumer', 2, 3) ? this.#kinds.at(-1)! : 'stream';
       await this.#set(this.#add(kind), 'created');
@@ -160,7 +187,7 @@ class Lifecycle implements Client {
     if (this.#sound !== null) {
       // A new message would set a timer again that an update has lost.
       for (const consumer of this.#context.consumers()) await consumer.leaveOneOpen();
-      for (const consumer of this.#context.consumers()) await consumer.change();
+      for (const consumer of this.#context.consumers()) await consumer.change('limits');
       await this.#changeOldest(this.#sound);
     }
     for (const kind of this.#kinds) {
@@ -181,7 +208,7 @@ class Lifecycle implements Client {
       await this.#set(asset, null).catch((error: unknown) => {
         if (!isRepeated || apiErrorOf(error) !== API_ERROR[`${asset.kind}NotFound`]) throw error;
         asset.states = [null];
-        this.untested.push(`a confirmed delete of an old ${asset.kind}`);
+        this.#untested.push(`a confirmed delete of an old ${asset.kind}`);
       });
       oldest.shift();
     }

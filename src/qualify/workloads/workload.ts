@@ -14,6 +14,7 @@ import type { Copy } from '../losses.js';
 import type { LimitPeriod } from '../limits.js';
 import type { Publisher } from '../publisher.js';
 import type { Obstacle } from '../symptoms.js';
+import type { Extent } from './consumer-changes.js';
 
 export interface Workload {
   /** What a pass names as not tested, if a stream could have had this workload. */
@@ -68,7 +69,7 @@ export interface Changeable {
   /** Gives its worker a new message, which that ignores. */
   leaveOneOpen(): Promise<void>;
   /** Updates drawn settings. Errors: timeout, originRefused. */
-  change(): Promise<void>;
+  change(extent: Extent): Promise<void>;
 }
 
 export interface Client {
@@ -78,6 +79,8 @@ export interface Client {
   readonly progress?: number;
   /** What it could not test in this run, for the line `not tested:`. */
   readonly untested?: readonly string[];
+  /** Called before the load. What fails here is left untested. */
+  prepare?(seed: number): void | Promise<void>;
   /** Its load during the faults. Afterwards one more step has to succeed, and later a series. */
   readonly load?: {
     readonly everyMs: number;

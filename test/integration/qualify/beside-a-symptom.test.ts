@@ -57,7 +57,7 @@ it.each([
   const consumer = stream.consumers[0]!;
   const update = vi.spyOn(admin, 'createDurable');
   update.mockRejectedValue(new LockstepError('timeout', 'no answer'));
-  await expect(consumer.change()).rejects.toThrow('no answer');
+  await expect(consumer.change('drawn')).rejects.toThrow('no answer');
   const [, updated] = update.mock.lastCall!;
   using _ = withReplicas(...haveIt.map((has) => ({ config: has ? updated : consumer.sent })));
   expect((await consumer.inspect(new Map()))?.symptom).toBe(symptom);

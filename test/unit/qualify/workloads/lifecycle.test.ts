@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LockstepError } from '../../../../src/base/errors.js';
 import { textOf, type Json } from '../../../../src/base/json.js';
-import { lifecycle } from '../../../../src/qualify/workloads/lifecycle.js';
+import { lifecycle, UNUPDATED } from '../../../../src/qualify/workloads/lifecycle.js';
 import type { Context, Seen } from '../../../../src/qualify/workloads/workload.js';
 
 it.each([
@@ -98,3 +98,20 @@ it.each([
     );
   },
 );
+
+it.each([
+  [1, true, []],
+  [1, false, [UNUPDATED]],
+  [2, true, [UNUPDATED]],
+])('with seed %i and confirmed updates (%s), a fault leaves %j', async (seed, works, untested) => {
+  const consumer = { change: () => (works ? Promise.resolve() : Promise.reject(new Error('no'))) };
+  const disturbances = { lastUpsetMs: 0 };
+  const client = lifecycle.clientOf({
+    configs: () => [{ name: 'S' }],
+    consumers: () => [consumer],
+    disturbances,
+  } as unknown as Context);
+  await client.prepare!(seed);
+  disturbances.lastUpsetMs = Date.now();
+  expect(client.untested).toEqual(untested);
+});

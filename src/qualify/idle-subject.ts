@@ -1,0 +1,31 @@
+/**
+ * Takes one subject past `max_msgs_per_subject` before the faults, and leaves it idle. On a busy
+ * subject, the next message hides that a restart or an update has not applied that limit.
+ */
+import { maxOf } from '../base/collections.js';
+import type { Json } from '../base/json.js';
+import { isQueue, limitOf, refusingLimits } from './config.js';
+import { SIZE_MIN } from './ledger.js';
+import { SHORT_LIVED } from './publisher.js';
+import type { TestedStream } from './stream.js';
+
+/** Twice the longest history of a KV bucket. */
+const LIMIT_MAX = 128;
+const EXCESS = 2;
+
+/** @param configs  all that it and its copies are to have */
+export async function overfillIdleSubject(
+  { config, publisher }: Pick<TestedStream, 'config' | 'publisher'>,
+  configs: readonly Json[],
+): Promise<void> {
+  const limits = configs.map((each) => limitOf(each, 'max_msgs_per_subject'));
+  const limit = maxOf(limits.filter((each) => each <= LIMIT_MAX));
+  const refuses = configs.some((each) => refusingLimits(each).size > 0);
+  // The load has idle subjects that exceed a lower limit.
+  if (limit < SHORT_LIVED.places.length || refuses || isQueue(config)) return;
+  if (!publisher.hasOwnSubjects) return;
+  const subject = publisher.nextSubject(true);
+  await Promise.all(
+    Array.from({ length: limit + EXCESS }, () => publisher.publish(subject, SIZE_MIN)),
+  );
+}
