@@ -23,7 +23,7 @@ import type { Client, Context, Seen, Workload } from './workload.js';
 const LATEST = 20;
 /** A purge below sequence 1 removes everything, also what comes later. */
 const PURGE_SEQ_MIN = 2;
-/** A purge after the faults removes only this many messages, because the rest is evidence. */
+/** A purge after the faults removes only this many messages, or up to twice as many, because the rest is evidence. */
 const PURGED_AT_END = 2;
 /** A message counts as old if it was sent this long before the end of the faults. */
 const OLD_MS = 5_000;
@@ -58,6 +58,8 @@ interface Removal {
   readonly last: number;
   readonly subject: string | null;
   readonly sentMs: number;
+  /** The request had no sequence, so it takes later messages too if a server gets it late. */
+  readonly isOpenEnded?: boolean;
   confirmedMs?: number;
   /** It got a permanent error. */
   isRefused?: boolean;
@@ -80,6 +82,7 @@ class Deletes implements Client {
   #read: Seen['held'] | null = null;
   /** The steps that have succeeded after the faults. Each purges the next subject. */
   #rounds = 0;
+  #subjectPurges = 0;
   /** A purge beyond this sequence would hide how the removal of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
@@ -112,9 +115,19 @@ class Deletes implements Client {
   releasedMs(seq: number, message: Published | null): number {
     const { disturbances } = this.#context;
     const releases = (each: Removal): boolean =>
-      this.#covers(each, seq, message) &&
+      (this.#covers(each, seq, message) ||
+        (message !== null && this.#mayTakeLate(each, message))) &&
       (each.isRefused !== true || disturbances.mayHaveActed(each.sentMs));
     return this.#removals.find(releases)?.sentMs ?? Infinity;
+  }
+
+  /** A server that was frozen or cut off can get a request after another has answered it. */
+  #mayTakeLate(removal: Removal, message: Published): boolean {
+    const { isOpenEnded, subject, sentMs, confirmedMs = sentMs } = removal;
+    if (isOpenEnded !== true || this.#context.subjectOf(message) !== subject) return false;
+    const { overMs, isHeld } = this.#context.disturbances;
+    const isInFaults = overMs === 0 || sentMs < overMs;
+    return isInFaults && isHeld(sentMs, confirmedMs + CLOCK_SLACK_MS);
   }
 
   goneMs(seq: number, message: Published): number {
@@ -200,13 +213,27 @@ class Deletes implements Client {
     try {
       if (!disturbances.areOn) return await this.#removeEach(known);
       if (kind === 'delete' || kind === 'erase') await this.#delete(target, kind === 'erase');
-      else if (kind === 'purge a subject')
-        await this.#purge(target.seq!, this.#context.subjectOf(target));
+      else if (kind === 'purge a subject') await this.#purgeSubject(target);
       else await this.#purge(known[prng.below('start', known.length / 2)]!.seq!, null);
       return null;
     } catch (error) {
       return toErrorData(error).message;
     }
+  }
+
+  /** Every second one has no sequence. A server that replays that one must spare the message that follows it. */
+  async #purgeSubject(target: Published): Promise<void> {
+    const { publisher, configs, subjectOf } = this.#context;
+    const isWhole = ++this.#subjectPurges % 2 === 0 && this.#hasOwnSubjects;
+    const subject = isWhole ? ownSubject(configs()[0]!, `reused-${this.#subjectPurges}`) : null;
+    const seq = subject === null ? null : (await publisher.send(subject, {})).message.seq;
+    if (subject === null || seq === null) return await this.#purge(target.seq!, subjectOf(target));
+    await this.#purge(seq + 1, subject, { filter: subject });
+    await publisher.send(subject, {});
+  }
+
+  get #hasOwnSubjects(): boolean {
+    return this.#context.configs().every((config) => withoutOwnSubjects(config) === null);
   }
 
   /** An update may deny a kind during the run. */
@@ -279,7 +306,7 @@ class Deletes implements Client {
   /** A purge without a sequence also takes what comes later, so its subject is used only once. Its neighbours have to stay. */
   async #purgeOwn(form: Form): Promise<void> {
     const { publisher, configs } = this.#context;
-    if (configs().some((config) => withoutOwnSubjects(config) !== null)) return;
+    if (!this.#hasOwnSubjects) return;
     const subject = ownSubject(configs()[0]!, `whole-${this.#removals.length}`)!;
     const below = `${subject}.x`;
     const takesBelow = patternsOf(configs()[0]!).some((pattern) => matches(pattern, below));
@@ -329,8 +356,12 @@ class Deletes implements Client {
     subject: string | null,
   ): Promise<void> {
     const { admin, stream } = this.#context;
-    const [last, next] = candidates.slice(PURGED_AT_END - 1);
-    // A hole beside the bound hides an error of one, so the bound touches each neighbour in turn.
+    // A hole beside the bound hides an error of one. If no bound is without one, it touches each neighbour in turn.
+    const more = candidates
+      .slice(PURGED_AT_END, 2 * PURGED_AT_END + 1)
+      .findIndex(({ seq }, at) => seq === candidates[PURGED_AT_END - 1 + at]!.seq! + 1);
+    const count = PURGED_AT_END + Math.max(0, more);
+    const [last, next] = candidates.slice(count - 1);
     const seq =
       next === undefined ? oldest.seq! : this.#rounds % 2 === 0 ? next.seq! : last!.seq! + 1;
     const wasHeld = (await admin.messageAt(stream, seq)) !== null;
@@ -340,7 +371,7 @@ class Deletes implements Client {
     if (isTelling) this.#untestedPurges.delete(subject === null ? PURGES.all : PURGES.subject);
     if (wasHeld && (await admin.messageAt(stream, seq)) === null)
       this.#oldestDeleted = Math.min(this.#oldestDeleted, seq);
-    for (const purged of candidates.slice(0, PURGED_AT_END).map((each) => each.seq!))
+    for (const purged of candidates.slice(0, count).map((each) => each.seq!))
       if (purged < seq && (await admin.messageAt(stream, purged)) !== null)
         this.#oldestDeleted = Math.min(this.#oldestDeleted, purged);
   }
@@ -389,7 +420,12 @@ class Deletes implements Client {
       : { seq, filter: subject },
   ): Promise<void> {
     const { admin, stream } = this.#context;
-    const removal = this.#note({ first: 1, last: seq - 1, subject });
+    const removal = this.#note({
+      first: 1,
+      last: seq - 1,
+      subject,
+      isOpenEnded: !('seq' in request),
+    });
     try {
       await admin.purge(stream, request);
     } catch (error) {
@@ -399,7 +435,7 @@ class Deletes implements Client {
     this.#confirm(removal);
   }
 
-  #note(what: Pick<Removal, 'first' | 'last' | 'subject'>): Removal {
+  #note(what: Pick<Removal, 'first' | 'last' | 'subject' | 'isOpenEnded'>): Removal {
     this.#removals.push({ ...what, sentMs: Date.now() });
     return this.#removals.at(-1)!;
   }

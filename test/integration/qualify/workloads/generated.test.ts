@@ -228,6 +228,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['ignores late purges of one subject', 'revived', NEW_PURGES],
   ['ends late purges of one subject one too soon', 'revived', NEW_PURGES],
   ['once purges one more of one subject', 'lost', NEW_PURGES],
+  ['replays a purge without a sequence', 'lost', { workloads: ['deletes'], pauseMs: 1 }],
   ['purges what it has to keep', 'lost', LATE_PURGES],
   ['keeps the last of all subjects', 'lost', LATE_PURGES],
   ['keeps one too many', 'revived', LATE_PURGES],
@@ -395,7 +396,7 @@ it.each<[Json, 'deletes' | 'rollups', string[]]>([
   [{}, 'deletes', []],
   [{}, 'rollups', []],
   [{ deny_delete: true }, 'deletes', []],
-  [{ max_msgs: 5 }, 'deletes', ['deletes of old messages', 'purges of all subjects']],
+  [{ max_msgs: 3 }, 'deletes', ['deletes of old messages', 'purges of all subjects']],
   [
     { max_msgs_per_subject: 2, deny_delete: true },
     'deletes',

@@ -58,6 +58,7 @@ export class Model {
   /** The deliveries, by the same key. */
   readonly #counts = new Map<string, number>();
   readonly #unanswered = new Set<number>();
+  readonly #purgedWhole = new Set<string | undefined>();
   /** The subjects that got a request since the faults. */
   readonly #written = new Set<string>();
   /** By subject: the latest write with a wrong revision. */
@@ -118,6 +119,9 @@ export class Model {
   endFaults(): void {
     this.#written.clear();
     this.#overSeq = this.#last;
+    for (const { seq, subject } of this.messages.values())
+      if (this.#purgedWhole.has(subject) && this.#has('replays a purge without a sequence'))
+        this.messages.delete(seq);
     for (const [name, config] of this.#has('changes consumers') ? this.#consumers : [])
       this.#consumers.set(name, { ...config, ...('ack_wait' in config && { ack_wait: 9 }) });
   }
@@ -211,6 +215,7 @@ export class Model {
         ? subject === (filter ?? subject)
         : matches(filter ?? '>', subject) ||
           (this.#has('purges the subject before a wildcard') && filter === `${subject}.>`);
+    if (below === Infinity) this.#purgedWhole.add(filter);
     const all = [...this.messages.values()];
     const selected = all.filter(({ seq, subject }) => seq < below && selects(subject));
     const { length } = selected;
