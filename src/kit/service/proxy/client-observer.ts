@@ -34,6 +34,7 @@ const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
 export const SERVICE_ERROR = /^Nats-Service-Error(-Code)?:/im;
 const ERROR_CODE = /^Nats-Service-Error-Code: *(\S.{0,119})/im;
 const ID = /^Nats-Msg-Id:.*/im;
+const REVISION = /^Nats-Expected-Last-Subject-Sequence: *(\d+)/im;
 const KEY_CREATION = /^Nats-Expected-Last-Subject-Sequence: *0\s*$/im;
 const KEY_REMOVAL = /^KV-Operation: *(DEL|PURGE)/im;
 export const INBOX = '_INBOX.';
@@ -42,7 +43,7 @@ type Feed = Pick<Delivery, 'stream' | 'consumer'>;
 type OwnStep = Omit<Step, 'service'>;
 
 export interface Refusal {
-  /** `identity`: the same for the retries of a message, even if one with an id changes its body. */
+  /** `identity`: the same for the retries of a message, even if one with an id or an expected revision changes its body. */
   readonly fits: (publish: Pick<Step, 'subject' | 'label'> & { identity: string }) => boolean;
   readonly untilMs: number;
   /** The response to those that ask for one. Default: "no responders". */
@@ -364,7 +365,7 @@ export class ClientObserver implements ConnectionObserver {
     const nowMs = Date.now();
     const isRefused = (): boolean =>
       nowMs < this.#refusal.untilMs &&
-      this.#refusal.fits({ subject, label, identity: identityOf(frame, label) }) &&
+      this.#refusal.fits({ subject, label, identity: identityOf(frame, swapOf(frame) ?? label) }) &&
       connection.isOpen;
     const forwardsRequest = (reply !== null && this.#traffic.received.has(reply)) || undefined;
     // The refusal may begin with this very frame.
@@ -536,6 +537,12 @@ function operationIn(headers: string): Pick<Step, 'removesKey' | 'createsKey'> {
 
 export function labelOf({ subject, payload }: { subject: string; payload: Uint8Array }): string {
   return `message ${digestOf(payload)} on ${subject}`;
+}
+
+/** A writer repeats a compare-and-set with the revision that it reads again, and its value may hold the time. */
+function swapOf({ subject, headers }: MessageFrame): string | null {
+  const revision = REVISION.exec(headers)?.[1];
+  return revision === undefined ? null : `revision ${revision} of ${subject}`;
 }
 
 function identityOf({ subject, headers }: MessageFrame, label: string): string {

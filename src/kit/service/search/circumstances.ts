@@ -10,6 +10,8 @@ const ACKS_MAX = 100;
 export class Circumstances {
   /** The deliveries that lockstep asked for before the end of their ack wait. */
   readonly earlyDeliveries: TimedStep[] = [];
+  /** The longest of those waits. */
+  shortenedMs = 0;
   /** The last acks that the instance had sent when the fault began. */
   acknowledged: Step[] = [];
   /** The last reply of any service before the fault; null: none. */

@@ -43,6 +43,7 @@ import { mixedPublishes, untimedRelays, unwokenRelays } from './publish-sites.js
 import { shortRefusals } from './refusal-points.js';
 import { relaysLeftOut } from './relay-points.js';
 import type { OmittedFault, Trial } from './report.js';
+import { shortenedWaits } from './shortened-waits.js';
 import { requestsLeftOut } from './request-points.js';
 import { shutdownsLeftOut } from './shutdown-points.js';
 import { siteText } from './sites.js';
@@ -171,7 +172,6 @@ export class Coverage {
   get notTested(): string[] {
     if (this.#baseline === null) return [];
     const { isCut, isOpaque, streams } = this.#baseline;
-    const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
       ...(isOpaque ? [BEHIND_TLS] : []),
       ...this.#servicesWithoutFault(),
@@ -217,7 +217,7 @@ export class Coverage {
       ...this.#extraPointsLeftOut(),
       ...(this.#options.faults.includes('killAfterAck') ? gapsLeftOut(this.#baseline) : []),
       ...killLags(this.#results),
-      ...(early ? ['the full ack wait'] : []),
+      ...shortenedWaits(this.#results.map(({ trial }) => trial)),
       ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),
       ANYTHING_ELSE,
     ];

@@ -42,6 +42,8 @@ export interface RedeliveryRules {
   readonly isOnItsOwn: (stream: string, isCumulative: boolean) => boolean;
   /** Told of a consumer that is helped although newer messages wait for it. */
   readonly onBacklog: (consumer: ListedConsumer) => void;
+  /** Told of each wait that it cuts short. */
+  readonly onHastened: (waitMs: number) => void;
   /** Told why a message keeps its wait; null: none does. */
   readonly onWait: ((reason: string) => void) | null;
 }
@@ -61,6 +63,7 @@ export async function redeliverEarly(
     isAmidFault,
     isOnItsOwn,
     onBacklog,
+    onHastened,
     onWait,
   }: RedeliveryRules,
 ): Promise<void> {
@@ -132,6 +135,7 @@ export async function redeliverEarly(
         }
         if (numberOf(info['num_pending']) > 0) onBacklog(consumer);
         record.hastened.add(seq, seq);
+        onHastened(wait.ms);
         askedMs.set(key, Date.now());
         // The server ignores a sequence that is not pending. Upstream: consumer.go, processNak.
         admin.connection.publish(`$JS.ACK.${key}.1.${seq}.${deliveries}.0.0`, '-NAK');

@@ -89,6 +89,8 @@ export class Help {
       isAmidFault: () => point.fault === 'rollingRestart' && recovery.endedMs === Infinity,
       isOnItsOwn: (stream, isCumulative) => this.#isOnItsOwn(stream, isCumulative),
       onBacklog: ({ stream, name }) => this.#backlogged.add(sourceKey({ stream, consumer: name })),
+      onHastened: (ms) =>
+        void (circumstances.shortenedMs = Math.max(circumstances.shortenedMs, ms)),
       onWait: redelivery === 'early' ? null : (reason) => void (circumstances.remark = reason),
     });
   }

@@ -23,7 +23,9 @@ export interface Trial {
   readonly idleSources: readonly string[];
   /** How many messages lockstep had redelivered before the end of their ack wait. */
   readonly earlyRedeliveries: number;
-  /** Whether the service worked again only after one of those. */
+  /** The longest ack wait, `backoff` or delay of a nak that lockstep has cut short. */
+  readonly shortenedWaitMs?: number;
+  /** Whether the service worked again only after an early redelivery. */
   readonly isHelped: boolean;
   /** Whether a kill after a frame may have come too late, because the machine was busy. */
   readonly isLate: boolean;

@@ -112,6 +112,7 @@ export async function runTrial(
     recoveryMs: armed?.recoveryMs ?? null,
     idleSources: armed?.recovery.idleSources ?? [],
     earlyRedeliveries: armed?.circumstances.earlyDeliveries.length ?? 0,
+    shortenedWaitMs: armed?.circumstances.shortenedMs ?? 0,
     isHelped: armed?.isHelped ?? false,
     isLate: proof?.miss === 'late',
     exits: nats.services.reduce((sum, { exits }) => sum + exits, 0),

@@ -1,9 +1,10 @@
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
+import { ClientObserver, labelOf } from '../../../../../src/kit/service/proxy/client-observer.js';
 import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
 import { SharedWork } from '../../../../../src/kit/service/proxy/shared-work.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+import { repeatsOf } from '../../../../../src/kit/service/search/effects/connection.js';
 import { getsIds } from '../../../../../src/kit/service/search/time-limits.js';
 
 const USER = { user: 't1', pass: 'secret' };
@@ -372,6 +373,28 @@ it("a publish with a client's reply subject can be refused", () => {
   there.write(frame('PUB orders _INBOX.1', 'tea'));
   expect(observer.refused).toBe(1);
 });
+
+it.each([
+  ['key', 4, 2],
+  ['key', 5, 1],
+  ['other', 4, 1],
+])(
+  'after a refused write of revision 4, one to %s with %i makes %i refusals',
+  (key, seq, count) => {
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    const { there } = new Connection(observer, USER, () => 0);
+    const write = (subject: string, revision: number, body: string): void => {
+      const head = `NATS/1.0\r\nNats-Expected-Last-Subject-Sequence: ${revision}\r\n\r\n`;
+      there.write(frame(`HPUB ${subject} _INBOX.1 ${head.length}`, `${head}${body}`));
+    };
+    const label = labelOf({ subject: 'key', payload: Buffer.from('at 1') });
+    observer.refuse({ fits: repeatsOf(label), untilMs: Infinity });
+    there.write('SUB _INBOX.* 7\r\n');
+    write('key', 4, 'at 1');
+    write(key, seq, 'at 2');
+    expect(observer.refused).toBe(count);
+  },
+);
 
 it.each([
   [{ body: '{}' }, 'MSG _INBOX.1 7 2\r\n{}\r\n'],

@@ -66,6 +66,7 @@ async function naksFor(
     isAmidFault: () => true,
     isOnItsOwn: () => false,
     onBacklog: () => undefined,
+    onHastened: () => undefined,
     onWait: null,
   });
   return publish.mock.calls.length;
