@@ -34,6 +34,7 @@ import {
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { alsoWithoutBreak, atFrames, FINAL_FRAMES } from './frame-points.js';
 import type { PointFinder } from './goal.js';
+import { overtakenAtEach } from './overtaking.js';
 import {
   FROM_THE_START,
   IN_EACH_HALF,
@@ -308,6 +309,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     withholds: 'response',
     hits: 'process',
     points: atResponses,
+    extraPoints: overtakenAtEach('killBeforeDependencyResponse', atResponses),
     effect: kill,
     proof: dependency.withheld,
     happens: 'A dependency does its work, and the service is killed before it hears of that.',

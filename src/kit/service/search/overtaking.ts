@@ -1,8 +1,9 @@
 /** A redelivery can undo the message that followed it, as "created" does after "deleted". */
-import { groupBy } from '../../../base/collections.js';
+import { defined, groupBy } from '../../../base/collections.js';
 import type { Baseline } from './baseline.js';
 import type { ServiceFault } from './fault-point.js';
-import type { Goal, Point } from './goal.js';
+import { gapsIn } from './gaps.js';
+import type { Goal, Point, PointFinder } from './goal.js';
 import { inputAt, withHold } from './holds.js';
 import { numbersOf } from './sends.js';
 import { causeRule } from './sites.js';
@@ -16,6 +17,8 @@ const BEFORE_THE_EFFECT: readonly ServiceFault[] = [
 /** These also leave a handler half done, in another way at each of their moments. */
 const HALFWAY: readonly ServiceFault[] = ['randomKill', 'killBeforeDependencyResponse'];
 const START = '1ms';
+/** Only the first messages of each kind get extra points at their exchanges. */
+const NTH_MAX = 25;
 
 /**
  * The messages that a killed service had fetched come again in their order, and only those that were
@@ -41,6 +44,28 @@ export function overtakenGoals(
     ({ kind, goal: { points } }) => [kind, points[0]!.delay, points[0]!.exchange],
   );
   return [...early, ...halfway.flatMap(({ goal, held }) => repeated(goal, held))];
+}
+
+/** The message that stands for the others may be the last of its key, so the same points come at each that queues. */
+export function overtakenAtEach(fault: ServiceFault, find: PointFinder): PointFinder {
+  return (setting) => {
+    const [goals, { baseline }] = [find(setting), setting];
+    if ('cause' in goals) return [];
+    const numberOf = numbersOf(baseline.services, baseline.sends);
+    const stored = candidatesIn(fault, goals, baseline).filter(({ isStored }) => isStored);
+    const firsts = firstsBy(stored, ({ kind, goal }) => [kind, goal.points[0]!.exchange]);
+    return firsts.flatMap(({ goal: { points, shape } }) => {
+      const where = points[0]!;
+      const service = baseline.services.find(({ name }) => name === where.service)!;
+      const holds = new Set(gapsIn(service.steps, numberOf).map(({ hold }) => hold));
+      return Array.from({ length: NTH_MAX }, (_, at) => at + 1).flatMap((nth): Goal[] => {
+        const struck = inputAt({ fault, ...where, nth }, service, baseline.streams);
+        const hold = ((struck && numberOf(struck)) ?? Infinity) + 1;
+        if (nth === where.nth || !holds.has(hold)) return [];
+        return [{ points: [{ ...where, nth, hold }], isExtra: true, ...defined({ shape }) }];
+      });
+    });
+  };
 }
 
 interface Candidate {

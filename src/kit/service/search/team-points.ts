@@ -13,7 +13,7 @@ const STANDBYS_MAX = 3;
 
 /**
  * For each service with siblings, one more goal for a fault that ends a process or a connection, at the first
- * ordinary point that leaves them work.
+ * ordinary point that leaves them work. SIGTERM also gets one at an idle point.
  */
 export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline: Baseline): Goal[] {
   const fields = teamFieldsOf(fault);
@@ -24,7 +24,17 @@ export function teamGoals(fault: ServiceFault, goals: readonly Goal[], baseline:
       return false;
     return fields.othersAlone !== true || canOthersTakeOver(point, baseline);
   });
-  return Array.from(groupBy(ordinary, ({ points }) => points[0]!.service ?? '').values(), (own) => {
+  const byService = (own: readonly Goal[]): Goal[][] => [
+    ...groupBy(own, ({ points }) => points[0]!.service ?? '').values(),
+  ];
+  // Only an idle instance may tidy up, as by deleting the consumer that all share.
+  const idle = goals.filter(({ points: [where] }) => {
+    const point = { fault, ...where };
+    const isIdle = fault === 'sigterm' && point.at === 'idle' && point.amidMessages !== true;
+    const shares = ({ points }: Goal): boolean => points[0]!.service === point.service;
+    return isIdle && ordinary.some(shares);
+  });
+  return [...byService(ordinary), ...byService(idle)].map((own) => {
     const goal =
       own.find(({ points: [where] }) => leavesWork({ fault, ...where }, baseline)) ?? own[0]!;
     return { ...goal, points: [{ ...goal.points[0], ...fields }], isRepeat: true };
