@@ -1,5 +1,5 @@
 /**
- * Empties queues for the first kill or stop of one of their servers. An empty stream has no message
+ * Empties queues for the first kill, `killAll` and stop of their servers. An empty stream has no message
  * from which to recover its last sequence, and a queue under load is hardly ever empty.
  */
 import { poll } from '../io/waits.js';
@@ -24,50 +24,66 @@ type Queue = Pick<TestedStream, 'name' | 'config' | 'backlog' | 'untested'> & {
 
 type Monitor = Pick<ClusterMonitor, 'refresh' | 'copiesOf' | 'holdersOf'>;
 
+interface Drain {
+  readonly queue: Queue;
+  /** The kinds of fault that it is still to meet while it is empty. */
+  readonly due: Set<string>;
+  /** Those that have ended one of its servers, and whether that had reported it as empty. */
+  readonly met: Map<string, boolean>;
+  /** The servers that have reported it as empty in its latest pause. */
+  emptyOn: readonly string[];
+}
+
 export class Drains {
   readonly #monitor: Monitor;
-  /** The queues that have lost no server yet, each with the servers that have reported it as empty in its pause. */
-  readonly #open = new Map<Queue, readonly string[]>();
+  readonly #drains: Drain[] = [];
 
   constructor(streams: readonly Queue[], faults: readonly StreamFaultPlan[], monitor: Monitor) {
     this.#monitor = monitor;
+    const kinds = faults.filter(endsAtOnce).map(({ action }) => action.kind);
     for (const queue of streams.filter(({ config }) => isQueue(config))) {
       queue.untested.push(EMPTY_RESTART);
-      if (queue.backlog !== null || !faults.some(endsAtOnce)) continue;
-      this.#open.set(queue, []);
+      if (queue.backlog !== null || kinds.length === 0) continue;
+      this.#drains.push({ queue, due: new Set(kinds), met: new Map(), emptyOn: [] });
       for (const consumer of queue.consumers) consumer.isCareful = true;
     }
   }
 
   async before(fault: StreamFaultPlan): Promise<void> {
-    const queues = endsAtOnce(fault) ? [...this.#open.keys()] : [];
-    if (queues.length === 0) return;
-    for (const queue of queues) {
-      queue.publisher.pausedUntilMs = Date.now() + PAUSE_MAX_MS;
-      this.#open.set(queue, []);
+    const drains = this.#dueAt(fault);
+    if (drains.length === 0) return;
+    for (const drain of drains) {
+      drain.queue.publisher.pausedUntilMs = Date.now() + PAUSE_MAX_MS;
+      drain.emptyOn = [];
     }
     await poll(FOR_THE_ACKS, async () => {
       await this.#monitor.refresh();
-      const open = queues.filter((queue) => this.#open.has(queue));
-      for (const queue of open) this.#open.set(queue, this.#emptyOn(queue));
-      return open.every(
-        (queue) => this.#open.get(queue)!.length === this.#monitor.copiesOf(queue.name).size,
+      for (const drain of drains) drain.emptyOn = this.#emptyOn(drain.queue);
+      return drains.every(
+        ({ queue, emptyOn }) => emptyOn.length === this.#monitor.copiesOf(queue.name).size,
       );
     });
   }
 
-  noteExit(server: string): void {
-    for (const [queue, emptyOn] of this.#open) {
+  noteExit(server: string, fault: StreamFaultPlan): void {
+    const { kind } = fault.action;
+    for (const { queue, due, met, emptyOn } of this.#dueAt(fault)) {
       const { name, publisher, untested, consumers } = queue;
-      if (emptyOn.includes(server) && Date.now() < publisher.pausedUntilMs)
-        untested.splice(untested.indexOf(EMPTY_RESTART), 1);
+      const wasEmpty = emptyOn.includes(server) && Date.now() < publisher.pausedUntilMs;
       const isHolder = this.#monitor.holdersOf(name).includes(server);
       const leftMs = isHolder ? 0 : NEXT_EXIT_WITHIN_MS;
       publisher.pausedUntilMs = Math.min(publisher.pausedUntilMs, Date.now() + leftMs);
       if (!isHolder) continue;
-      for (const consumer of consumers) consumer.isCareful = false;
-      this.#open.delete(queue);
+      met.set(kind, wasEmpty);
+      due.delete(kind);
+      const others = untested.splice(0).filter((topic) => topic !== EMPTY_RESTART);
+      untested.push(...others, ...([...met.values()].includes(false) ? [EMPTY_RESTART] : []));
+      for (const consumer of consumers) consumer.isCareful = due.size > 0;
     }
+  }
+
+  #dueAt(fault: StreamFaultPlan): Drain[] {
+    return endsAtOnce(fault) ? this.#drains.filter(({ due }) => due.has(fault.action.kind)) : [];
   }
 
   #emptyOn({ name, ledger }: Queue): string[] {

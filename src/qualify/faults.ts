@@ -372,7 +372,6 @@ export class FaultSchedule {
     if (event.kind === 'harness') onError(new LockstepError('harness', event.reason));
     if (event.kind !== 'exit') return;
     const server = bed.serverOf(event.slot);
-    this.#drains.noteExit(server);
     for (const progress of this.#progress.values()) {
       const isThawed = progress.outcome.kind === 'freeze' && progress.cutOff.includes(server);
       progress.cutOff = progress.cutOff.filter((each) => each !== server);
@@ -383,6 +382,7 @@ export class FaultSchedule {
       fault,
       outcome: { kind },
     } = this.#progress.get(event.by!)!;
+    this.#drains.noteExit(server, fault);
     const isWiped = factsOf(kind).losesDisk === true;
     disturbances.exit(server, Date.now(), isWiped);
     for (const name of kind === 'truncate' ? fault.streams : [])

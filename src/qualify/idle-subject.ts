@@ -5,7 +5,6 @@
 import { maxOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { isQueue, limitOf, refusingLimits } from './config.js';
-import { SIZE_MIN } from './ledger.js';
 import { SHORT_LIVED } from './publisher.js';
 import type { TestedStream } from './stream.js';
 
@@ -25,7 +24,6 @@ export async function overfillIdleSubject(
   if (limit < SHORT_LIVED.places.length || refuses || isQueue(config)) return;
   if (!publisher.hasOwnSubjects) return;
   const subject = publisher.nextSubject(true);
-  await Promise.all(
-    Array.from({ length: limit + EXCESS }, () => publisher.publish(subject, SIZE_MIN)),
-  );
+  // As the messages of a workload, they are safe from deletes.
+  await Promise.all(Array.from({ length: limit + EXCESS }, () => publisher.send(subject, {})));
 }

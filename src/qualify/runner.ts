@@ -1,4 +1,5 @@
 /** Starts the servers, publishes through the faults, and then gives each stream its own verdict. */
+import pLimit from 'p-limit';
 import { getOrInsert, minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { textOf, type Json } from '../base/json.js';
@@ -39,6 +40,7 @@ import { ACCOUNTING, BACKLOG, SKIPPABLE, TAIL_ORDER, UNREACHED_LIMITS } from './
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
+const PREPARED_AT_ONCE = 4;
 /** Messages are published for this long after the last fault has ended. */
 const TAIL_MS = 2_000;
 /** A fault meets the messages that were stored within this time before it. */
@@ -310,14 +312,15 @@ export class Runner {
   }
 
   async #prepare(streams: readonly TestedStream[]): Promise<void> {
-    for (const stream of streams.filter(({ origin }) => origin === null)) {
+    const inTurn = pLimit(PREPARED_AT_ONCE);
+    await inTurn.map(streams, async (stream) => {
+      for (const client of stream.clients) await client.prepare?.(this.#plan.seed);
       const family = streams.filter((each) => each === stream || each.origins.includes(stream));
       const configs = family.flatMap(({ name, config }) =>
         [{}, ...updatesOf(this.#plan, name)].map((changes) => ({ ...config, ...changes })),
       );
-      await overfillIdleSubject(stream, configs);
-      for (const client of stream.clients) await client.prepare?.(this.#plan.seed);
-    }
+      if (stream.origin === null) await overfillIdleSubject(stream, configs);
+    });
   }
 
   async #publishThrough(

@@ -65,6 +65,7 @@ import {
   WHEN_FULL,
 } from './untested.js';
 import type { TestedConsumer } from './workloads/consumer.js';
+import { LATE_UPDATES } from './workloads/lifecycle.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 const SHORT_AGE_MS = 60_000;
@@ -223,9 +224,13 @@ export class StreamJudge {
   async #stepSeries(): Promise<void> {
     const leftOut = this.#stalls.flatMap(({ parts = [] }) => parts);
     const writers = [...this.stream.workloads.keys()].filter((name) => name !== 'lifecycle');
-    pushAll(this.#obstacles, await this.#recovery.stepSeries([...leftOut, ...writers]));
     if (this.stream.workloads.has('lifecycle')) {
-      pushAll(this.#obstacles, await this.#recovery.redeliveries(this.#soundConsumers));
+      for (const _ of this.stream.consumers.length > 0 ? LATE_UPDATES : [null]) {
+        const failed = await this.#recovery.stepSeries([...leftOut, ...writers]);
+        pushAll(this.#obstacles, failed);
+        pushAll(this.#obstacles, await this.#recovery.redeliveries(this.#soundConsumers));
+        if (failed.length > 0) break;
+      }
       await this.#probeConsumers();
     }
     pushAll(this.#obstacles, await this.#recovery.stepSeries([...leftOut, 'lifecycle']));

@@ -22,6 +22,7 @@ import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import { PERMANENT_ERRORS } from './refusals.js';
 import type { StreamsSummary } from './run.js';
 import { CONSUMER_KEY, OPEN_AT_FAULTS, SINGLE_PUSHES, WAITING_PULL } from './workloads/consumer.js';
+import { DEPTHS } from './workloads/deletes.js';
 import { UNUPDATED } from './workloads/lifecycle.js';
 import { WORKLOADS } from './workloads/list.js';
 import { IDS_AT_ONCE } from './workloads/message-ids.js';
@@ -143,8 +144,10 @@ const REMARKS = new Map([
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
   [FOLLOWERS_BACKLOG, ' (their counts included other messages)'],
   [DRAINING, ' (an even seed keeps none)'],
-  [EMPTY_RESTART, ' (an even seed empties it for the first kill or stop)'],
+  [EMPTY_RESTART, ' (an even seed empties it for its kills and stops)'],
   [OPEN_AT_FAULTS, ' (with an odd seed the workers keep one, if the limits allow it)'],
+  [DEPTHS.deep, ' (an even seed has them)'],
+  [DEPTHS.spared, ' (an odd seed keeps the load)'],
   [UNUPDATED, ' (an odd seed updates them first)'],
   [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],

@@ -63,8 +63,11 @@ export function changedSettings(reported: Json, wanted: Json, sent: Json): strin
   );
 }
 
-/** `labels`: nothing that has an effect on deliveries. `limits`: each of those settings gets another value. */
-export type Extent = 'labels' | 'drawn' | 'limits';
+/**
+ * - `first`: `max_ack_pending` goes down by one, which has an effect and holds up no load.
+ * - `wait`, `limit`: only `ack_wait` or only `max_ack_pending` changes. The one can repair what the other breaks.
+ */
+export type Extent = 'first' | 'drawn' | 'wait' | 'limit';
 
 interface Settings {
   /** The configuration with which it was created. */
@@ -80,23 +83,25 @@ export function drawConsumerChanges(
   { sent, answer, confirmed }: Settings,
   extent: Extent,
 ): Json {
-  const pending = numberOf(answer['max_ack_pending']);
-  const isDrawn = (): boolean => prng.chance('setting', 1, 2);
-  const valueOf = (key: string, values: readonly number[]): number => {
-    const present = numberOf(confirmed[key] ?? answer[key]);
-    const others = values.filter((value) => extent === 'drawn' || value !== present);
-    return extent === 'labels' || others.length === 0 ? present : prng.pick(key, others);
-  };
+  const present = { ...answer, ...confirmed };
   // The limits of its stream may forbid more than it has, and a change of them changes the default.
-  const limits = [5, 100, pending, pending].map((each) => Math.min(pending, each));
-  const lower = pending > 1 && pending <= 5 ? [pending - 1] : [];
+  const most = numberOf(answer['max_ack_pending']);
+  const pending = numberOf(present['max_ack_pending']);
+  const less = Math.max(1, most - 1);
+  const limits = {
+    first: [less],
+    drawn: [5, 100, most, most],
+    wait: [pending],
+    limit: pending < most ? [most] : [5, 100].map((each) => Math.min(each, less)),
+  };
+  const isDrawn = (): boolean => prng.chance('setting', 1, 2);
+  const waits = [1e9, 2e9].filter((ns) => extent === 'drawn' || ns !== present['ack_wait']);
   // The first backoff takes the place of `ack_wait`.
-  const changesWait =
-    !('backoff' in sent) && (extent === 'drawn' ? isDrawn() : extent === 'limits');
+  const changesWait = !('backoff' in sent) && (extent === 'drawn' ? isDrawn() : extent === 'wait');
   return {
     description: `changed ${prng.below('description', 1_000)}`,
-    ...(pending > 0 && { max_ack_pending: valueOf('max_ack_pending', [...limits, ...lower]) }),
-    ...(changesWait && { ack_wait: valueOf('ack_wait', [1e9, 2e9]) }),
+    ...(most > 0 && { max_ack_pending: Math.min(most, prng.pick('pending', limits[extent])) }),
+    ...(changesWait && { ack_wait: prng.pick('wait', waits) }),
     ...(isDrawn() && { sample_freq: prng.pick('samples', ['10%', '100%']) }),
     // Only a server that knows metadata reports it.
     ...('metadata' in answer &&

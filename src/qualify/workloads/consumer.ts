@@ -158,6 +158,7 @@ export class TestedConsumer implements Client, Changeable {
     return [
       !disturbances.startsMsOf(stream).every((atMs) => this.#deliveries.hadOpen(atMs)) &&
         OPEN_AT_FAULTS,
+      this.#repeated !== null && `other updates of the consumer ${this.name} (one has failed)`,
       (!hasWaited || this.#longPull!.hasSkipped) &&
         `${this.#isPush ? SINGLE_PUSHES : WAITING_PULL}${this.name}`,
       hasWaited &&

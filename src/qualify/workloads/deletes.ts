@@ -8,7 +8,7 @@ import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
 import { matches } from '../../verify/selection.js';
-import { changedKeys, limitOf, patternsOf, type StreamConfig } from '../config.js';
+import { changedKeys, limitOf, patternsOf, refusingLimits, type StreamConfig } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS } from '../limits.js';
 import type { Copy } from '../losses.js';
@@ -38,6 +38,14 @@ type Form = (typeof FORMS)[number];
 
 /** What a pass names, unless one after the faults had a message to remove, and one to keep at its bound. */
 const PURGES = { all: 'purges of all subjects', subject: 'purges of one subject' } as const;
+
+/** With an odd seed, the purges of all subjects during the faults share this many messages from before the load. */
+const SPARE = 20;
+
+/** The seeds take turns, and a pass names what its own has left out. */
+export const DEPTHS = { deep: 'purges of the load', spared: 'damage to purged messages' } as const;
+
+const EARLY_PURGE = 'a purge before the faults';
 
 /** The failure of a step that has asked no server. */
 export const NOTHING_TO_REMOVE = 'it has no message to remove';
@@ -83,6 +91,9 @@ class Deletes implements Client {
   /** The steps that have succeeded after the faults. Each purges the next subject. */
   #rounds = 0;
   #subjectPurges = 0;
+  /** The bounds of the next purges of all subjects during the faults. Null: they are drawn from the older half of the load. */
+  #bounds: number[] | null = null;
+  #leftOut: string[] = [];
   /** A purge beyond this sequence would hide how the removal of an old message went. */
   #oldestDeleted = Infinity;
   #hasDeletedOld = false;
@@ -108,8 +119,26 @@ class Deletes implements Client {
   get untested(): string[] {
     return [
       ...(this.#allows('deny_delete') && !this.#hasDeletedOld ? ['deletes of old messages'] : []),
-      ...(this.#allows('deny_purge') ? this.#untestedPurges : []),
+      ...(this.#allows('deny_purge') ? [...this.#untestedPurges, ...this.#leftOut] : []),
     ];
+  }
+
+  /** A purge of all subjects removes the evidence of every other check, so the seeds take turns. */
+  async prepare(seed: number): Promise<void> {
+    if (!this.#allows('deny_purge')) return;
+    if (seed % 2 === 1) this.#bounds = await this.#spareBounds();
+    this.#leftOut = [this.#bounds === null ? DEPTHS.spared : DEPTHS.deep];
+    await this.#purgeAndReuse().catch(() => this.#leftOut.push(EARLY_PURGE));
+  }
+
+  async #spareBounds(): Promise<number[]> {
+    const { publisher, configs } = this.#context;
+    const length = refusingLimits(configs()[0]!).size > 0 ? 2 : SPARE;
+    const sent = await Promise.all(
+      Array.from({ length }, () => publisher.publish(publisher.nextSubject(true), SIZE_MIN)),
+    );
+    const seqs = sent.flatMap(({ seq }, at) => (seq !== null && at % 2 === 1 ? seq : []));
+    return seqs.length > 0 ? seqs : [PURGE_SEQ_MIN];
   }
 
   releasedMs(seq: number, message: Published | null): number {
@@ -214,22 +243,35 @@ class Deletes implements Client {
       if (!disturbances.areOn) return await this.#removeEach(known);
       if (kind === 'delete' || kind === 'erase') await this.#delete(target, kind === 'erase');
       else if (kind === 'purge a subject') await this.#purgeSubject(target);
-      else await this.#purge(known[prng.below('start', known.length / 2)]!.seq!, null);
+      else await this.#purge(this.#nextBound(known), null);
       return null;
     } catch (error) {
       return toErrorData(error).message;
     }
   }
 
-  /** Every second one has no sequence. A server that replays that one must spare the message that follows it. */
+  #nextBound(known: readonly Published[]): number {
+    const bounds = this.#bounds;
+    if (bounds === null) return known[this.#context.prng.below('start', known.length / 2)]!.seq!;
+    return bounds.length > 1 ? bounds.shift()! : bounds[0]!;
+  }
+
+  /** Every second one has no sequence. */
   async #purgeSubject(target: Published): Promise<void> {
-    const { publisher, configs, subjectOf } = this.#context;
-    const isWhole = ++this.#subjectPurges % 2 === 0 && this.#hasOwnSubjects;
-    const subject = isWhole ? ownSubject(configs()[0]!, `reused-${this.#subjectPurges}`) : null;
-    const seq = subject === null ? null : (await publisher.send(subject, {})).message.seq;
-    if (subject === null || seq === null) return await this.#purge(target.seq!, subjectOf(target));
+    const isDone = ++this.#subjectPurges % 2 === 0 && (await this.#purgeAndReuse());
+    if (!isDone) await this.#purge(target.seq!, this.#context.subjectOf(target));
+  }
+
+  /** A server that replays a purge without a sequence must spare the message that follows it. False: there was nothing to purge. */
+  async #purgeAndReuse(): Promise<boolean> {
+    const { publisher, configs } = this.#context;
+    if (!this.#hasOwnSubjects) return false;
+    const subject = ownSubject(configs()[0]!, `reused-${this.#subjectPurges}`)!;
+    const { seq } = (await publisher.send(subject, {})).message;
+    if (seq === null) return false;
     await this.#purge(seq + 1, subject, { filter: subject });
     await publisher.send(subject, {});
+    return true;
   }
 
   get #hasOwnSubjects(): boolean {

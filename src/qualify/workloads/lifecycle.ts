@@ -24,6 +24,11 @@ const PENDING = 'max_ack_pending';
 /** As a pass names it. */
 export const UNUPDATED = 'a fault after an update of each consumer';
 
+const UNPREPARED = 'some changes of streams and consumers before the faults';
+
+/** Those of each consumer after the faults, one in each step. */
+export const LATE_UPDATES = ['wait', 'limit'] as const;
+
 export const lifecycle: Workload = {
   topic: 'changes of consumers',
   needs: {},
@@ -40,6 +45,8 @@ interface Asset {
   answer?: Json;
   /** The descriptions that it may have, the confirmed one first. Null: it does not exist. */
   states: (string | null)[];
+  /** No later request may hide what the faults do to it. */
+  isKept?: boolean;
 }
 
 type Listed = Pick<Asset, 'kind' | 'name' | 'states'>;
@@ -66,6 +73,7 @@ class Lifecycle implements Client {
   #sound: readonly Asset[] | null = null;
   /** The oldest of each kind, until they are deleted after the faults. */
   #oldest: Asset[] | undefined;
+  #lateSteps = 0;
 
   constructor(context: Context) {
     this.#context = context;
@@ -82,10 +90,12 @@ class Lifecycle implements Client {
       : this.#untested;
   }
 
-  /** An update can make up for what the creation has left out, so the seeds take turns. */
+  /** Every fault follows each kind of request, whatever the load draws. */
   async prepare(seed: number): Promise<void> {
+    await this.#makeEach(true).catch(() => this.#untested.push(UNPREPARED));
+    // An update can make up for what the creation has left out, so the seeds take turns.
     for (const consumer of seed % 2 === 1 ? this.#context.consumers() : [])
-      await this.#update(consumer, 'labels').catch(() => undefined);
+      await this.#update(consumer, 'first').catch(() => undefined);
   }
 
   async #update(consumer: Changeable, extent: Extent): Promise<void> {
@@ -166,7 +176,7 @@ class Lifecycle implements Client {
     // The oldest of each kind is kept for the requests after the faults.
     const oldest = this.#kinds.map((kind) => oldestOf(kind, this.#assets));
     const lacking = this.#kinds.find((_, at) => oldest[at] === undefined);
-    const living = this.#assets.filter((each) => isLiving(each) && !oldest.includes(each));
+    const living = this.#assets.filter((each) => isChangeable(each) && !oldest.includes(each));
     if (lacking !== undefined) {
       await this.#set(this.#add(lacking), 'created');
     } else if (changed.length > 0 && prng.chance('read', 1, 3)) {
@@ -187,12 +197,19 @@ class Lifecycle implements Client {
     if (this.#sound !== null) {
       // A new message would set a timer again that an update has lost.
       for (const consumer of this.#context.consumers()) await consumer.leaveOneOpen();
-      for (const consumer of this.#context.consumers()) await consumer.change('limits');
+      const extent = LATE_UPDATES[this.#lateSteps % LATE_UPDATES.length]!;
+      for (const consumer of this.#context.consumers()) await consumer.change(extent);
       await this.#changeOldest(this.#sound);
     }
+    await this.#makeEach(false);
+    if (this.#sound !== null) this.#lateSteps++;
+  }
+
+  /** Creates two of each kind, updates one and deletes the other. */
+  async #makeEach(isKept: boolean): Promise<void> {
     for (const kind of this.#kinds) {
       for (const state of ['updated', null]) {
-        const asset = this.#add(kind);
+        const asset = Object.assign(this.#add(kind), { isKept });
         await this.#set(asset, 'created');
         await this.#set(asset, state);
       }
@@ -269,11 +286,11 @@ class Lifecycle implements Client {
 }
 
 function oldestOf(kind: Asset['kind'], assets: readonly Asset[]): Asset | undefined {
-  return assets.find((each) => each.kind === kind && isLiving(each));
+  return assets.find((each) => each.kind === kind && isChangeable(each));
 }
 
-function isLiving({ states }: Asset): boolean {
-  return states.length === 1 && states[0] !== null;
+function isChangeable({ states, isKept }: Asset): boolean {
+  return isKept !== true && states.length === 1 && states[0] !== null;
 }
 
 function takesAnyConsumer(config: Json): boolean {

@@ -4,13 +4,14 @@ import type { StreamFaultPlan } from '../../../src/qualify/plan.js';
 import { EMPTY_RESTART } from '../../../src/qualify/untested.js';
 
 const KILL = { action: { kind: 'kill' } } as StreamFaultPlan;
+const STOP = { action: { kind: 'stop', isLameDuck: false } } as StreamFaultPlan;
 const LAME_DUCK = { action: { kind: 'stop', isLameDuck: true } } as StreamFaultPlan;
 
 /** A work queue on n1, whose latest message is `seq`. */
 function queueWith(
   report: object,
   seq: number | null,
-  fault = KILL,
+  faults = [KILL],
   backlog: object | null = null,
 ) {
   const queue = {
@@ -27,7 +28,7 @@ function queueWith(
     copiesOf: () => new Map([['n1', report]]),
     holdersOf: () => ['n1'],
   };
-  return { queue, drains: new Drains([queue as never], [fault], monitor as never) };
+  return { queue, drains: new Drains([queue as never], faults, monitor as never) };
 }
 
 it.concurrent.each([
@@ -42,7 +43,7 @@ it.concurrent.each([
     true,
     [{ isCareful: true }],
   ]);
-  drains.noteExit('n1');
+  drains.noteExit('n1', KILL);
   expect(queue.publisher.pausedUntilMs).toBeLessThanOrEqual(Date.now());
   expect([queue.untested, queue.consumers]).toEqual([untested, [{ isCareful: false }]]);
 });
@@ -50,10 +51,10 @@ it.concurrent.each([
 it('an exit proves nothing for a queue on another server, or once its load has gone on', async () => {
   const { queue, drains } = queueWith({ messages: 0, last: 7 }, 7);
   await drains.before(KILL);
-  drains.noteExit('n2');
+  drains.noteExit('n2', KILL);
   expect([queue.untested, queue.consumers]).toEqual([[EMPTY_RESTART], [{ isCareful: true }]]);
   queue.publisher.pausedUntilMs = 0;
-  drains.noteExit('n1');
+  drains.noteExit('n1', KILL);
   expect(queue.untested).toEqual([EMPTY_RESTART]);
 });
 
@@ -61,11 +62,26 @@ it.each([
   ['a lame duck', LAME_DUCK, null],
   ['a backlog', KILL, {}],
 ])('with %s, a queue is not drained', async (_, fault, backlog) => {
-  const { queue, drains } = queueWith({ messages: 0, last: 7 }, 7, fault, backlog);
+  const { queue, drains } = queueWith({ messages: 0, last: 7 }, 7, [fault], backlog);
   await drains.before(fault);
   expect(queue).toMatchObject({
     untested: [EMPTY_RESTART],
     publisher: { pausedUntilMs: 0 },
     consumers: [{ isCareful: false }],
   });
+});
+
+it.each([
+  [0, []],
+  [1, [EMPTY_RESTART]],
+])('a stop proves nothing for a kill that meets %i messages', async (messages, untested) => {
+  const report = { messages: 0, last: 7 };
+  const { queue, drains } = queueWith(report, 7, [STOP, KILL]);
+  await drains.before(STOP);
+  drains.noteExit('n1', STOP);
+  expect(queue.consumers).toEqual([{ isCareful: true }]);
+  report.messages = messages;
+  await drains.before(KILL);
+  drains.noteExit('n1', KILL);
+  expect([queue.untested, queue.consumers]).toEqual([untested, [{ isCareful: false }]]);
 });

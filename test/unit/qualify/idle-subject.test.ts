@@ -14,7 +14,7 @@ it.each([
   const publisher = {
     hasOwnSubjects: true,
     nextSubject: () => `s.${sent.length}`,
-    publish: (subject: string) => sent.push(subject),
+    send: (subject: string) => sent.push(subject),
   };
   await overfillIdleSubject({ config: { name: 'S' }, publisher: publisher as never }, configs);
   expect(sent).toEqual(Array.from({ length }, () => 's.0'));

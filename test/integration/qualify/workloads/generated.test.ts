@@ -33,6 +33,8 @@ type Clients = Omit<ListedStream, 'config'> & {
   readonly perRound?: number;
   /** The steps of each workload between the two readings. */
   readonly series?: number;
+  /** The clients prepare for this seed. */
+  readonly turn?: number;
 };
 
 afterEach(() => vi.restoreAllMocks());
@@ -49,7 +51,7 @@ async function run(
   // No look at the servers is shared with a later one.
   vi.spyOn(performance, 'now').mockImplementation(() => (lookedMs += 1_000));
   const config = { name: 'S', subjects: ['s.*'], ...ALLOWED, ...clients.config };
-  const { pauseMs = 0, restarts = false, perRound = 1, series = 1, ...listed } = clients;
+  const { pauseMs = 0, restarts = false, perRound = 1, series = 1, turn, ...listed } = clients;
   const streams = [{ ...listed, config }];
   const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
   const prng = createPrng(seed);
@@ -79,6 +81,7 @@ async function run(
   setFaults(false);
   for (const consumer of consumers) await consumer.create();
   await publisher.mark();
+  if (turn !== undefined) for (const client of stream.clients) await client.prepare?.(turn);
   const inspected: (Obstacle | null)[] = [];
   let failures: (string | null)[] = [];
   let hasLapsed = false;
@@ -475,4 +478,19 @@ it.each([
   const onEnd = vi.fn<(stream: TestedStream) => void>();
   await run({ workloads: ['compareAndSet'], pauseMs: 1_000 }, bug, 1, onEnd);
   expect(onEnd.mock.lastCall![0].workloads.get('compareAndSet')!.untested).toEqual(topics);
+});
+
+it.each([
+  [1, 'purges of the load', true],
+  [2, 'damage to purged messages', false],
+])('with seed %i, deletes names %s, and spares the load: %s', async (turn, topic, spares) => {
+  expect.assertions(3);
+  const clients: Clients = { config: { deny_delete: true }, workloads: ['deletes'], pauseMs: 1 };
+  const [symptoms] = await run({ ...clients, perRound: 8, turn }, null, 1, (stream) => {
+    const lone = stream.ledger.messages.filter(({ subject }) => subject.includes('once'));
+    const firstOfLoad = lone[spares ? 20 : 0]!;
+    expect(stream.goneMs(firstOfLoad.seq!, firstOfLoad) === Infinity).toBe(spares);
+    expect(stream.workloads.get('deletes')!.untested).toContain(topic);
+  });
+  expect(symptoms).toEqual([]);
 });

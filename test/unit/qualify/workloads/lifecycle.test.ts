@@ -106,12 +106,19 @@ it.each([
 ])('with seed %i and confirmed updates (%s), a fault leaves %j', async (seed, works, untested) => {
   const consumer = { change: () => (works ? Promise.resolve() : Promise.reject(new Error('no'))) };
   const disturbances = { lastUpsetMs: 0 };
+  const requests: unknown[] = [];
+  const note = (config: Json | string): Json => ({
+    count: requests.push(typeof config === 'string' ? 'deleted' : config['description']),
+  });
   const client = lifecycle.clientOf({
-    configs: () => [{ name: 'S' }],
+    stream: 'S',
+    configs: () => [{ name: 'S', max_consumers: 1 }],
     consumers: () => [consumer],
+    admin: { createStream: note, updateStream: note, deleteExisting: note },
     disturbances,
   } as unknown as Context);
   await client.prepare!(seed);
   disturbances.lastUpsetMs = Date.now();
   expect(client.untested).toEqual(untested);
+  expect(requests).toEqual(['created', 'updated', 'created', 'deleted']);
 });
