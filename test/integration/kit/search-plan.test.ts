@@ -975,6 +975,12 @@ describe('an instance with siblings has to work again after every fault', () => 
     expect([4, 3].map((number) => inputsBefore(point, number, baseline))).toEqual([3, 0]);
   });
 
+  it('the others also have to work after an idle instance has stopped', () => {
+    const baseline = baselineOf(messages, { hasSiblings: true, steps: shared });
+    const ofOthers = pointsOf(baseline, 'sigterm').filter(({ othersAlone }) => othersAlone);
+    expect(ofOthers.map(({ at }) => at === 'idle')).toEqual([false, true]);
+  });
+
   it('the others get their trial at a point that leaves them a message', () => {
     const baseline = baselineOf(messages, { hasSiblings: true, steps: shared });
     const goals = [messages.length, 2].map((nth) => ({

@@ -18,6 +18,7 @@ import {
   idleCloses,
   leavesClosesOut,
 } from '../../../../../src/kit/service/search/kept-connections.js';
+import { overtakenAtEach } from '../../../../../src/kit/service/search/overtaking.js';
 import { stepsOf } from '../../../../support/nats/steps.js';
 
 const MESSAGES = Array.from({ length: 8 }, (_, at) => {
@@ -185,6 +186,24 @@ function placesOf(
 it('each request of a long handler meets a kill', () => {
   const places = placesOf(atDependencyRequests, [6, 6, 6, 6, 6, 6, 6, 6]);
   expect(places).toEqual(expect.arrayContaining(['2.1', '2.2', '2.3', '2.4', '2.5', '2.6']));
+});
+
+it.each([
+  ['queue', 0, ['1 2', '3 4', '4 5', '5 6', '6 7', '7 8']],
+  ['come one at a time', 200, []],
+])('messages that %s are overtaken at their exchange: %i', (_, everyMs, expected) => {
+  const messages = MESSAGES.map((each, at) => ({ ...each, receivedMs: everyMs * at }));
+  const whole = baselineOf([]);
+  const baseline = {
+    ...whole,
+    services: [{ ...whole.services[0]!, steps: stepsOf(messages) }],
+    sends: messages.map(({ subject }) => subject),
+    sentByTest: messages.length,
+  };
+  const where = { service: 'shop', dependency: 'db', stream: 'IN', nth: 2, exchange: 1 };
+  const find = overtakenAtEach('killBeforeDependencyResponse', () => [{ points: [where] }]);
+  const goals = find({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  expect(goals.map(({ points: [point] }) => `${point!.nth!} ${point!.hold!}`)).toEqual(expected);
 });
 
 describe('the last message that writes', () => {
