@@ -76,8 +76,8 @@ export class Drains {
       if (!isHolder) continue;
       met.set(kind, wasEmpty);
       due.delete(kind);
-      const others = untested.splice(0).filter((topic) => topic !== EMPTY_RESTART);
-      untested.push(...others, ...([...met.values()].includes(false) ? [EMPTY_RESTART] : []));
+      if (untested.includes(EMPTY_RESTART)) untested.splice(untested.indexOf(EMPTY_RESTART), 1);
+      if ([...met.values()].includes(false)) untested.push(EMPTY_RESTART);
       for (const consumer of consumers) consumer.isCareful = due.size > 0;
     }
   }
