@@ -6,7 +6,7 @@ import { FULL_REFUSAL } from './config.js';
 import { EVERYWHERE, UNMARKED } from './differences.js';
 import type { Finding } from './findings.js';
 import { CATCH_UP_RETRY, SEQUENCE_MISMATCH } from './log-signs.js';
-import { AFTER_A_CONFLICT, IN_PROCESS } from './workloads/message-ids.js';
+import { AFTER_A_CONFLICT, IN_PROCESS, REFUSED_IDS } from './workloads/message-ids.js';
 import { PUSHED_OUT } from './workloads/rules.js';
 
 type Likeness = Pick<
@@ -138,7 +138,8 @@ const KNOWN: readonly KnownBug[] = [
     title: 'A refused compare-and-set uses up its message id',
     since: [2, 11],
     before: [2, 12],
-    isLike: ({ text }) => text.includes(AFTER_A_CONFLICT) && text.includes(IN_PROCESS),
+    isLike: ({ text, parts = [] }) =>
+      parts.includes(REFUSED_IDS) || (text.includes(AFTER_A_CONFLICT) && text.includes(IN_PROCESS)),
   },
   {
     title: 'A consumer waits for deleted messages',

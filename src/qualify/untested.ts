@@ -465,6 +465,10 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,
     stream.hasIdleFilter && IDLE_FILTER,
+    stream.fillBlocks > 0 &&
+      !isInMemory(config) &&
+      !isQueue(config) &&
+      'requests to unloaded blocks',
     ...[...left].map(({ topic }) => topic),
     load?.sizes.every((size) => size < HEADER_FROM_SIZE) === true && 'headers',
     ...Object.entries(NEVER_TESTED).map(([topic, isUsedBy]) => isUsedBy(config) && topic),

@@ -30,6 +30,9 @@ const PROBED_IDS = 100;
 /** Each step then repeats this many from before the window. */
 const EXPIRED_IDS = 5;
 
+/** A server that refuses a message has forgotten its id by then. */
+const FREED_WITHIN_MS = 2_000;
+export const REFUSED_IDS = 'refused ids';
 export const IN_PROCESS = `(${API_ERROR.messageIdInFlight})`;
 export const AFTER_A_CONFLICT = 'with the id of a refused compare-and-set, ';
 
@@ -56,8 +59,8 @@ interface Id {
   readonly named: Set<number>;
   /** The first attempt whose answer "duplicate" named none. */
   unnamed?: Published;
-  /** Its first message was refused for its revision. */
-  hadConflict?: boolean;
+  /** Its first message, which was refused for its revision. */
+  conflict?: Published;
 }
 
 class MessageIds implements Client {
@@ -71,6 +74,10 @@ class MessageIds implements Client {
   readonly #unnamed = new Set<number>();
   /** The messages that had an id and expected an old revision. */
   readonly #stale: Published[] = [];
+  /** The attempts that got the answer that their id is in process. */
+  readonly #inProcess = new Set<Published>();
+  /** The ids of which that cannot have been true. */
+  readonly #usedUp = new Set<Id>();
   #unanswered: Id | null = null;
   #turns = 0;
   #hasFailedAtOnce = false;
@@ -155,6 +162,9 @@ class MessageIds implements Client {
           return `it took ${what}, the first as ${grouped(seq)}`;
         },
       ),
+      ...proven('misreported', REFUSED_IDS, [...this.#usedUp], (_, amount) => {
+        return `it called ${counted(amount, 'message id')} in process long after it had refused its message`;
+      }),
       ...proven('misreported', 'originals', misplaced, (seq, amount) => {
         const what = `${counted(amount, 'duplicate')} the sequence of another message`;
         return `it gave ${what}, the first is ${grouped(seq)}`;
@@ -191,7 +201,7 @@ class MessageIds implements Client {
       headers,
     );
     this.#stale.push(message);
-    id.hadConflict = isConflict;
+    if (isConflict) id.conflict = message;
     return isConflict ? await this.#send(id) : failure;
   }
 
@@ -231,12 +241,33 @@ class MessageIds implements Client {
 
   async #send(id: Id): Promise<string | null> {
     const { message, duplicateOf, failure } = await this.#publish(id);
+    if (failure?.includes(IN_PROCESS) === true) this.#noteInProcess(id, message);
     id.attempts.push(message);
     if (duplicateOf === 0) this.#noteUnnamed(id, message);
     else if (duplicateOf !== null) this.#noteNamed(id, message, duplicateOf);
     this.#unanswered = failure === null ? null : id;
     if (failure === null) this.confirmed++;
-    return failure !== null && id.hadConflict === true ? `${AFTER_A_CONFLICT}${failure}` : failure;
+    return failure !== null && id.conflict !== undefined
+      ? `${AFTER_A_CONFLICT}${failure}`
+      : failure;
+  }
+
+  /** A short window frees such an id before the wait for it makes a stall. */
+  #noteInProcess(id: Id, message: Published): void {
+    const { overMs, isStruck, isHeld } = this.#context.disturbances;
+    const others = [id.conflict ?? [], id.attempts]
+      .flat()
+      .filter((each) => !this.#inProcess.has(each));
+    this.#inProcess.add(message);
+    if (others.length === 0 || id.named.size > 0 || id.unnamed !== undefined) return;
+    const { sentMs } = others[0]!;
+    const isCalm =
+      (overMs > 0 && sentMs > overMs) ||
+      !(isStruck(sentMs, Date.now()) || isHeld(sentMs, Date.now()));
+    const isLongRefused = (each: Published): boolean =>
+      each.isRejected === true &&
+      (each.refusedMs ?? each.sentMs) + FREED_WITHIN_MS < message.sentMs;
+    if (isCalm && others.every(isLongRefused)) this.#usedUp.add(id);
   }
 
   #noteNamed({ attempts, named }: Id, { sentMs }: Published, seq: number): void {

@@ -154,3 +154,23 @@ it.each([
   expect(await client.load!.step()).toBeNull();
   expect(client.untested).toEqual(untested);
 });
+
+it.each([
+  ['a refusal', { isRejected: true }, 3_000, false, ['misreported']],
+  ['a refusal a moment ago', { isRejected: true }, 100, false, []],
+  ['a refusal in a fault', { isRejected: true }, 3_000, true, []],
+  ['no answer', {}, 3_000, false, []],
+])('an id that is in process after %s', async (_, first, laterMs, isStruck, symptoms) => {
+  const answers = [
+    { message: { seq: null, sentMs: 0, ...first }, failure: 'full' },
+    { message: { seq: null, sentMs: 50 }, failure: 'in process (10158)' },
+    { message: { seq: null, sentMs: laterMs }, failure: 'in process (10158)' },
+  ];
+  const client = messageIds.clientOf({
+    disturbances: { areOn: true, overMs: 0, isStruck: () => isStruck, isHeld: () => false },
+    publisher: { send: () => ({ ...answers.shift(), duplicateOf: null }), nextSubject: () => 'a' },
+  } as never);
+  while (answers.length > 0) await client.load!.step();
+  const found = await client.audit({ held: new Map(), seqOf: () => null } as never);
+  expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
