@@ -1234,16 +1234,17 @@ it('plans a point once, also if there are more tries than frames', () => {
 });
 
 it.each([
-  ['created paid sent', 1, ['in.created']],
-  ['created paid sent', 30, []],
-  ['paid paid paid paid paid', 1, []],
-])(
-  'of %s, %i ms apart, %j needs a signal without a hold to meet a backlog',
-  (kinds, ms, subjects) => {
+  ['created paid sent', 1, 'sigterm', ['in.created']],
+  ['created paid sent', 30, 'sigterm', []],
+  ['paid paid paid paid paid', 1, 'randomKill', []],
+  ['paid paid paid paid paid', 1, 'sigterm', [undefined]],
+] as const)(
+  'of %s, %i ms apart, %s needs a trial without a hold at %j to meet a backlog',
+  (kinds, ms, fault, subjects) => {
     const messages = kinds.split(' ').map((kind, at) => {
       return { subject: `in.${kind}`, receivedMs: ms * at, ackedMs: Math.max(ms, 20) * at + 20 };
     });
-    const unheld = pointsOf(baselineOf(messages), 'sigterm').filter(({ hold }) => hold === 0);
+    const unheld = pointsOf(baselineOf(messages), fault).filter(({ hold }) => hold === 0);
     expect([...new Set(unheld.map(({ subject }) => subject))]).toEqual(subjects);
   },
 );

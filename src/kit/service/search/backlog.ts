@@ -9,6 +9,9 @@ import { inputAt, withHold } from './holds.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
 
+/** A service that meets these may drop what it has queued, and a message that was held back can make up for that. */
+const NEED_THE_LAST: readonly ServiceFault[] = ['sigterm', 'disconnect'];
+
 /** For each backlog and overlap that no goal of the fault meets: the first goal that would meet it without a hold. */
 export function backlogGoals(
   fault: ServiceFault,
@@ -21,7 +24,8 @@ export function backlogGoals(
     if (!isInHandler || point.hold !== undefined) return [];
     const { hold = baseline.sentByTest } = withHold(point, baseline);
     return inHandWith(point, baseline).map(({ source, number }) => {
-      return { goal, source, isMet: goal.path !== undefined || number < hold };
+      const isQueued = number < hold && !NEED_THE_LAST.includes(fault);
+      return { goal, source, isMet: goal.path !== undefined || isQueued };
     });
   });
   const unmet = [...groupBy(queued, ({ source }) => source).values()]

@@ -179,7 +179,7 @@ export const forOutages: PointFinder = ({ baseline, options }) =>
       ...underLoad,
       ...ofKinds,
       ...idle.map((point) => ({ points: [{ ...point, dependency }] })),
-      ...handlers.flatMap((own) => aroundResponses(own, use)),
+      ...handlers.flatMap((own) => aroundResponses(own, use, hasLast)),
     ];
     return [...goals, ...afterLongQuiet(goals, baseline), ...alongPaths(use, goals, baseline)];
   });
@@ -215,12 +215,23 @@ function afterLongQuiet(goals: readonly Goal[], { quietMs }: Baseline): Goal[] {
   return goalsWith({ quiet: `${quietMs}ms` }, quietMs > QUIET_MS ? idle : []);
 }
 
-/** A dependency can also crash with its work done, or between two calls of a handler. */
-function aroundResponses(goals: readonly Goal[], { keepsConnections }: Use): Goal[] {
+/**
+ * A dependency can also crash with its work done, or between two calls of a handler.
+ *
+ * @param hasLast  also at the last message, whose redelivery no later one keeps out of the outage
+ */
+function aroundResponses(
+  goals: readonly Goal[],
+  { keepsConnections }: Use,
+  hasLast: boolean,
+): Goal[] {
   const answered = ends(goals, OUTAGES_MAX).filter(({ isUnanswered }) => isUnanswered !== true);
   const followed = answered.filter((goal) => goal !== goals.at(-1));
   return [
-    ...goalsWith({ begins: 'beforeResponse' }, answered),
+    ...goalsWith(
+      { begins: 'beforeResponse' },
+      answered.map((goal) => (hasLast ? withLast(goal, { hold: 0 }) : goal)),
+    ),
     ...goalsWith({ begins: 'afterResponse' }, followed),
     ...goalsWith({ begins: 'afterResponse', idleClose: true }, keepsConnections ? followed : []),
   ];

@@ -168,6 +168,16 @@ it.each([
   expect(goal!.points.slice(1)).toMatchObject(points);
 });
 
+it('an outage before the response also meets the last message', () => {
+  const baseline = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])));
+  const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  const points = goals.flatMap((goal) => goal.points);
+  expect(points.filter(({ begins }) => begins === 'beforeResponse')).toMatchObject([
+    { nth: 2 },
+    { nth: 8, hold: 0 },
+  ]);
+});
+
 /** The places of its points, for messages with these numbers of exchanges and these later requests. */
 function placesOf(
   find: PointFinder,
