@@ -9,6 +9,8 @@ import type { Cause } from './redelivery-limits.js';
 
 /** As long as a stall. */
 export const FOR_A_DELIVERY = { withinMs: 40_000, everyMs: 50 };
+/** A busy machine also causes a pause now and then. */
+const RESTED_SHARE = 1 / 4;
 /** What brings the messages back each time. In a crowd each cause follows each one, and the worker acknowledges one message on the way. */
 const ROUNDS = {
   beforeAck: ['the ack wait'],
@@ -117,17 +119,21 @@ export class Crowd {
    */
   async #lackOfRoom(signal: AbortSignal): Promise<Lack | null> {
     const { room, waitMs, delivered } = this.#rules;
-    let hasRested = false;
+    /** For each ack wait of a look: whether the redeliveries have paused in it. */
+    const rests = new Map<number, boolean>();
     const owed = (): Published[] => {
       const latestMs = maxOf(Array.from(this.#delayed.values(), (each) => each.atMs));
-      hasRested ||= Date.now() - latestMs > waitMs / 2;
+      const [nowMs, nth] = [Date.now(), Math.floor(performance.now() / waitMs)];
+      rests.set(nth, rests.get(nth) === true || nowMs - latestMs > waitMs / 2);
       const isFull = this.#delayed.size - Number(this.#acknowledged !== null) >= room;
       return isFull ? [] : [...this.#stored].filter((each) => !this.#delayed.has(each));
     };
     for (;;) {
       const before = delivered();
+      rests.clear();
       const messages = await this.#stillOwed(owed, signal);
-      if (messages === 0 || !hasRested) return null;
+      const rested = [...rests.values()].filter(Boolean).length;
+      if (messages === 0 || rested <= RESTED_SHARE * rests.size) return null;
       if (delivered() === before) return { what: 'room', messages };
     }
   }

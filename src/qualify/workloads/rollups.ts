@@ -13,7 +13,7 @@ import type { Client, Context, Seen, Workload } from './workload.js';
 
 const OLD_SUBJECTS = ['rollup', 'rollupb'];
 const PLAIN_MESSAGES = 2;
-/** During the faults, one subject in four gets more, as a key with a long history has. */
+/** During the faults, one subject in four gets more, as a key with a long history has. Another gets none before its first rollup. */
 const LONG_HISTORY = { oneIn: 4, messages: 12 };
 /** Every second subject gets a single one. */
 const ROLLUPS_PER_SUBJECT = 1.5;
@@ -111,7 +111,8 @@ class Rollups implements Client {
     const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT) + this.#failed;
     const subject = old ?? ownSubject(configs()[0]!, `rollup${nth}`)!;
     const isLong = disturbances.areOn && nth % LONG_HISTORY.oneIn === 1;
-    const plain = isLong ? LONG_HISTORY.messages : PLAIN_MESSAGES;
+    const isEmpty = nth % LONG_HISTORY.oneIn === 2 && !this.#rollups.has(subject);
+    const plain = isLong ? LONG_HISTORY.messages : isEmpty ? 0 : PLAIN_MESSAGES;
     for (let left = isOld ? 0 : plain; left > 0; left--) {
       const { failure } = await publisher.send(subject, {});
       if (failure !== null) return failure;

@@ -15,6 +15,8 @@ interface Model {
   readonly isStored?: boolean;
   /** It is so busy with redeliveries that it never rests. */
   readonly isBusy?: boolean;
+  /** The worker stands still once. */
+  readonly pausesOnce?: boolean;
 }
 
 const ROOM = 10;
@@ -38,7 +40,7 @@ async function judge(model: Model): Promise<string> {
       open.delete(message);
       fill(fills[1]);
     };
-    const atMs = model.isBusy === true ? Infinity : 0;
+    const atMs = model.isBusy === true && !(model.pausesOnce && attempt === 1) ? Infinity : 0;
     delayed.set(message, { attempt, atMs, firstMs: 0, ack, nak: () => deliver(message, 'nak') });
   };
   // Each look at the stream takes an ack wait, and a quarter of a stall.
@@ -78,6 +80,11 @@ it.each<[string, Model, string]>([
   ['gets no room from an ack out of turn', { fills: [ROOM, 0] }, 'room 5'],
   ['has lost its messages to a limit', { isStored: false, expires: () => false }, 'not tested'],
   ['never gets to new messages', { fills: [8, 8], isBusy: true }, 'returned'],
+  [
+    'never gets to them, and pauses once',
+    { fills: [8, 8], isBusy: true, pausesOnce: true },
+    'returned',
+  ],
 ])('a consumer that %s', async (_, model, result) => {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());

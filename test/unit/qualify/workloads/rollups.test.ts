@@ -36,7 +36,7 @@ it.each([
   },
 );
 
-it('one subject in four has a long history before its rollup', async () => {
+it('one subject in four has a long history before its rollup, and another none before its first', async () => {
   const histories = new Map<string, number>();
   const send = (subject: string, headers: object): object => {
     if (!('Nats-Rollup' in headers)) histories.set(subject, (histories.get(subject) ?? 0) + 1);
@@ -46,5 +46,5 @@ it('one subject in four has a long history before its rollup', async () => {
   const context = { configs, disturbances: { areOn: true }, publisher: { send } };
   const { step } = rollups.clientOf(context as unknown as Context).load!;
   for (let count = 0; count < 6; count++) await step();
-  expect([...histories.values()]).toEqual([1, 1, 4, 12, 4, 2]);
+  expect([...histories.values()]).toEqual([1, 1, 4, 12, 2, 2]);
 });
