@@ -439,7 +439,7 @@ onServers('the search outside NATS', () => {
           'ready',
           'idle',
           IDS.map(() => 'test'),
-          all,
+          all.flatMap((place) => [place, place]),
           followed,
           followed,
           'idle',
@@ -449,7 +449,7 @@ onServers('the search outside NATS', () => {
           .map((place) => `${place} passed`),
       );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d+ of 38: /.test(line))).toHaveLength(38);
+      expect(progress.filter((line) => /^\d+ of 42: /.test(line))).toHaveLength(42);
       expect(notTested).toContain('an outage or a hang of store of more than 1 s');
     });
 
