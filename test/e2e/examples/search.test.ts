@@ -7,6 +7,9 @@ import { onServers } from '../../support/nats/runs.js';
 import { failuresOf, UserFolder } from '../../support/user-folder.js';
 import { MISTAKES, searchCheckout } from '../../tools/planted-bugs/search.js';
 
+/** A search that passes takes five times as long beside five busy processes, and CI has more. */
+const WHOLE_SEARCH = { timeout: 1_800_000 };
+
 onServers('examples: the search', () => {
   it.concurrent.each(MISTAKES)('finds the planted bug "%s"', async (mistake) => {
     const { foundBy, error } = await searchCheckout(mistake);
@@ -15,7 +18,7 @@ onServers('examples: the search', () => {
     expect(error).toMatch(/^report: \.lockstep\/\S+\/report\.html$/m);
   });
 
-  it.concurrent('passes a Go service under node:test', async () => {
+  it.concurrent('passes a Go service under node:test', WHOLE_SEARCH, async () => {
     using folder = new UserFolder();
     cpSync('examples/go-worker', folder.path, { recursive: true });
     const words = ['--test', 'worker.test.mjs'];
