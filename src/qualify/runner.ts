@@ -315,11 +315,12 @@ export class Runner {
     const inTurn = pLimit(PREPARED_AT_ONCE);
     await inTurn.map(streams, async (stream) => {
       for (const client of stream.clients) await client.prepare?.(this.#plan.seed);
+      if (stream.origin !== null) return;
       const family = streams.filter((each) => each === stream || each.origins.includes(stream));
       const configs = family.flatMap(({ name, config }) =>
         [{}, ...updatesOf(this.#plan, name)].map((changes) => ({ ...config, ...changes })),
       );
-      if (stream.origin === null) await overfillIdleSubject(stream, configs);
+      await overfillIdleSubject(stream, configs);
     });
   }
 

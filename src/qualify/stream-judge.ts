@@ -225,7 +225,8 @@ export class StreamJudge {
     const leftOut = this.#stalls.flatMap(({ parts = [] }) => parts);
     const writers = [...this.stream.workloads.keys()].filter((name) => name !== 'lifecycle');
     if (this.stream.workloads.has('lifecycle')) {
-      for (const _ of this.stream.consumers.length > 0 ? LATE_UPDATES : [null]) {
+      const steps = this.stream.consumers.length > 0 ? LATE_UPDATES.length : 1;
+      for (let step = 0; step < steps; step++) {
         const failed = await this.#recovery.stepSeries([...leftOut, ...writers]);
         pushAll(this.#obstacles, failed);
         pushAll(this.#obstacles, await this.#recovery.redeliveries(this.#soundConsumers));

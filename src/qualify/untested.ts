@@ -144,7 +144,7 @@ const REMARKS = new Map([
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
   [FOLLOWERS_BACKLOG, ' (their counts included other messages)'],
   [DRAINING, ' (an even seed keeps none)'],
-  [EMPTY_RESTART, ' (an even seed empties it for its kills and stops)'],
+  [EMPTY_RESTART, ' (an even seed empties it for its first kill and stop)'],
   [OPEN_AT_FAULTS, ' (with an odd seed the workers keep one, if the limits allow it)'],
   [DEPTHS.deep, ' (an even seed has them)'],
   [DEPTHS.spared, ' (an odd seed keeps the load)'],

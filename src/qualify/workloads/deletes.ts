@@ -93,7 +93,8 @@ class Deletes implements Client {
     if (!this.#removals.allows('deny_purge')) return;
     if (seed % 2 === 1) this.#bounds = await this.#spareBounds();
     this.#leftOut = [this.#bounds === null ? DEPTHS.spared : DEPTHS.deep];
-    await this.#purgeAndReuse().catch(() => this.#leftOut.push(EARLY_PURGE));
+    const isDone = await this.#purgeAndReuse().catch(() => false);
+    if (!isDone && this.#removals.hasOwnSubjects) this.#leftOut.push(EARLY_PURGE);
   }
 
   async #spareBounds(): Promise<number[]> {

@@ -168,18 +168,19 @@ export const forOutages: PointFinder = ({ baseline, options }) =>
     const closes = use.keepsConnections ? idleCloses(service, baseline) : [];
     const idle = [...idlePoint(service, baseline), ...closes];
     const hasLast = options.recoverWithin === undefined;
+    const alsoLast = (goal: Goal): Goal => (hasLast ? withLast(goal, { hold: 0 }) : goal);
     const unusual = use.edges
       .flatMap((own) => ends(own, OUTAGES_MAX))
       .filter(({ lastNth }) => hasLast && lastNth !== undefined);
     const goals = [
       ...[...handlers, background.filter(isKnownByRequest)]
         .flatMap((own) => ends(own, OUTAGES_MAX))
-        .map((goal) => (hasLast ? withLast(goal, { hold: 0 }) : goal)),
+        .map(alsoLast),
       ...goalsWith({ hold: 0 }, unusual),
       ...underLoad,
       ...ofKinds,
       ...idle.map((point) => ({ points: [{ ...point, dependency }] })),
-      ...handlers.flatMap((own) => aroundResponses(own, use, hasLast)),
+      ...handlers.flatMap((own) => aroundResponses(own, use, alsoLast)),
     ];
     return [...goals, ...afterLongQuiet(goals, baseline), ...alongPaths(use, goals, baseline)];
   });
@@ -218,20 +219,17 @@ function afterLongQuiet(goals: readonly Goal[], { quietMs }: Baseline): Goal[] {
 /**
  * A dependency can also crash with its work done, or between two calls of a handler.
  *
- * @param hasLast  also at the last message, whose redelivery no later one keeps out of the outage
+ * @param alsoLast  adds the last message, whose redelivery no later one keeps out of the outage
  */
 function aroundResponses(
   goals: readonly Goal[],
   { keepsConnections }: Use,
-  hasLast: boolean,
+  alsoLast: (goal: Goal) => Goal,
 ): Goal[] {
   const answered = ends(goals, OUTAGES_MAX).filter(({ isUnanswered }) => isUnanswered !== true);
   const followed = answered.filter((goal) => goal !== goals.at(-1));
   return [
-    ...goalsWith(
-      { begins: 'beforeResponse' },
-      answered.map((goal) => (hasLast ? withLast(goal, { hold: 0 }) : goal)),
-    ),
+    ...goalsWith({ begins: 'beforeResponse' }, answered.map(alsoLast)),
     ...goalsWith({ begins: 'afterResponse' }, followed),
     ...goalsWith({ begins: 'afterResponse', idleClose: true }, keepsConnections ? followed : []),
   ];
