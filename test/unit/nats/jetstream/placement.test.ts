@@ -1,5 +1,5 @@
 /** Servers that have just met: a stream is asked for again until it finds its place. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { LockstepError } from '../../../../src/base/errors.js';
 import { placed, untilPlaceable } from '../../../../src/nats/jetstream/placement.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
@@ -31,6 +31,8 @@ it('a permanent refusal fails at once, with the error of the server', async () =
 });
 
 it('if our own servers are unreachable, that is not a usage error', async () => {
+  let nowMs = 0;
+  using _clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 10_000));
   const nobody = resolveSettings({ servers: ['nats://127.0.0.1:1'], noContext: true }, {});
   await expect(untilPlaceable(nobody, 3)).rejects.toMatchObject({
     code: 'harness',

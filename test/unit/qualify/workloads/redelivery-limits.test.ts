@@ -1,7 +1,12 @@
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Ledger, type Published } from '../../../../src/qualify/ledger.js';
 import { RedeliveryLimits } from '../../../../src/qualify/workloads/redelivery-limits.js';
 
+// These servers answer at once or never, so no wait needs its time.
+beforeEach(() => {
+  let nowMs = 0;
+  vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1_000));
+});
 afterEach(() => vi.restoreAllMocks());
 
 const partsOf = (limits: RedeliveryLimits): string[] =>
@@ -97,7 +102,7 @@ it.each<[string, early: number, usual: number, second: 'ignored' | 'refused', pa
   expect(partsOf(limits)).toEqual(parts);
 });
 
-it.concurrent.each<[miscounted: number, parts: string[]]>([
+it.each<[miscounted: number, parts: string[]]>([
   [2, []],
   [3, ['max_deliver']],
 ])('%i messages in a row come once more than the servers count', async (miscounted, parts) => {
@@ -113,7 +118,7 @@ it.concurrent.each<[miscounted: number, parts: string[]]>([
   expect(partsOf(limits)).toEqual(parts);
 });
 
-it.concurrent('a server that forgets its count at the ack of another message is refuted', async () => {
+it('a server that forgets its count at the ack of another message is refuted', async () => {
   const [limits, ledger] = [new RedeliveryLimits(2), new Ledger(0)];
   const deliver = (attempt: number): unknown =>
     limits.note(ledger.messages.at(-1)!, { seq: ledger.messages.length, attempt }, attempt === 1);
