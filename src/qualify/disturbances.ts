@@ -35,6 +35,8 @@ interface Sent {
 export interface Exit extends Span {
   readonly server: string;
   readonly isWiped: boolean;
+  /** When it was asked for an orderly stop. Unset: it was killed. */
+  readonly askedMs?: number | undefined;
 }
 
 /** Servers that are down, frozen or cut off, while all others reach each other. */
@@ -134,8 +136,8 @@ export class Disturbances {
     for (const [id, { untilMs }] of this.#upsets) if (untilMs === Infinity) this.release(id, atMs);
   }
 
-  exit(server: string, fromMs: number, isWiped = false): void {
-    this.#exits.push({ server, isWiped, fromMs, untilMs: Infinity });
+  exit(server: string, fromMs: number, how: Partial<Pick<Exit, 'isWiped' | 'askedMs'>> = {}): void {
+    this.#exits.push({ server, isWiped: false, ...how, fromMs, untilMs: Infinity });
   }
 
   restart(server: string, atMs: number): void {

@@ -378,16 +378,16 @@ export class FaultSchedule {
       if (isThawed) this.#thaw(progress, event);
     }
     monitor.erased(server, 'memory');
-    const {
-      fault,
-      outcome: { kind },
-    } = this.#progress.get(event.by!)!;
+    const { fault, outcome, atMs } = this.#progress.get(event.by!)!;
+    const { kind } = outcome;
     this.#drains.noteExit(server, fault);
     const isWiped = factsOf(kind).losesDisk === true;
-    disturbances.exit(server, Date.now(), isWiped);
+    const isOrderly = kind === 'stop' || kind === 'upgrade';
+    const askedMs = isOrderly ? Date.now() - (this.#now() - atMs!) : undefined;
+    disturbances.exit(server, Date.now(), { isWiped, askedMs });
     for (const name of kind === 'truncate' ? fault.streams : [])
       getOrInsert(disturbances.damaged, name, () => new Set()).add(server);
-    if (kind !== 'stop' && kind !== 'upgrade') monitor.erased(server, 'buffer');
+    if (!isOrderly) monitor.erased(server, 'buffer');
     if (isWiped) monitor.erased(server, 'file');
   }
 

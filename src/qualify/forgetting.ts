@@ -5,8 +5,8 @@ import type { Revisions } from './revisions.js';
 import type { StreamWatch } from './watch.js';
 
 /**
- * One replica confirms an acknowledgement before it writes it, which it does ten times a second.
- * Upstream: filestore.go, flushLoop.
+ * One replica confirms an acknowledgement before it writes it, which it does ten times a second, and
+ * at an orderly stop. Upstream: filestore.go, flushLoop and consumerFileStore.Stop.
  */
 const WRITTEN_WITHIN_MS = 8_000;
 
@@ -36,8 +36,11 @@ export function forgettingRules(
   return {
     mayForget: (fromMs, untilMs) => exits(fromMs, untilMs).length > 0,
     mayForgetAck: (fromMs, untilMs) => {
-      const writtenMs = disturbances.passedUntilMs(fromMs + WRITTEN_WITHIN_MS);
-      return exits(fromMs, untilMs).some((exit) => exit.fromMs <= writtenMs || !keepsFiles(exit));
+      const mayBeUnwritten = ({ askedMs, fromMs: endMs }: Exit): boolean =>
+        askedMs === undefined
+          ? endMs <= disturbances.passedUntilMs(fromMs + WRITTEN_WITHIN_MS)
+          : askedMs <= disturbances.passedUntilMs(fromMs);
+      return exits(fromMs, untilMs).some((exit) => mayBeUnwritten(exit) || !keepsFiles(exit));
     },
   };
 }

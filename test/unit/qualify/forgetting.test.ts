@@ -10,6 +10,7 @@ interface Case {
   readonly wiped?: string;
   readonly truncated?: string;
   readonly frozenMs?: number;
+  readonly askedMs?: number;
 }
 
 it.each<[Case, boolean]>([
@@ -26,11 +27,16 @@ it.each<[Case, boolean]>([
   [{ truncated: 'OTHER' }, false],
   [{ frozenMs: 2_000 }, true],
   [{ frozenMs: 20_000 }, false],
+  [{ askedMs: 59_000, ackedMs: 56_999 }, false],
+  [{ askedMs: 59_000, ackedMs: 57_000 }, true],
+  [{ askedMs: 30_000, ackedMs: 29_000 }, true],
+  [{ askedMs: 59_000, ackedMs: 50_000, frozenMs: 51_000 }, true],
+  [{ askedMs: 59_000, config: { storage: 'memory' } }, true],
 ])('all servers end at 60 s, with %j: %s', (given, mayForget) => {
-  const { ackedMs = 1_000, config, wiped, truncated, frozenMs } = given;
+  const { ackedMs = 1_000, config, wiped, truncated, frozenMs, askedMs } = given;
   const disturbances = new Disturbances();
   for (const server of ['n1', 'n2']) {
-    disturbances.exit(server, 60_000, server === wiped);
+    disturbances.exit(server, 60_000, { isWiped: server === wiped, askedMs });
     disturbances.restart(server, 61_000);
   }
   if (truncated !== undefined) disturbances.damaged.set(truncated, new Set(['n1']));

@@ -173,7 +173,7 @@ it.each<[string, Json, boolean, number]>([
   ['an ordinary restart', {}, false, 1],
 ])('a majority that has met %s', (_, config, isWiped, count) => {
   const disturbances = disturbedBy([['n2', 10, 70]]);
-  disturbances.exit('n1', SECOND, isWiped);
+  disturbances.exit('n1', SECOND, { isWiped });
   const stream = streamOf({ load: [10, 70] }, [{ num_replicas: 3, ...config }]);
   expect(stallsOf(stream, disturbances)).toHaveLength(count);
 });
