@@ -29,7 +29,11 @@ export const STARTED_EMPTY = 'started empty, and lacks';
 
 interface Queue {
   readonly ledger: Pick<Ledger, 'messages'>;
-  readonly consumers: readonly Pick<TestedConsumer, 'selects' | 'withhold' | 'confirmed'>[];
+  readonly consumers: readonly {
+    readonly confirmed: number;
+    readonly settings: Pick<TestedConsumer['settings'], 'selects'>;
+    readonly worker: Pick<TestedConsumer['worker'], 'withhold'>;
+  }[];
 }
 
 interface Share {
@@ -75,7 +79,7 @@ export class Backlog {
     this.#next = this.#from;
     this.#shares = consumers.map((consumer) => ({ consumer, ofSample: [], later: [] }));
     for (const [nth, consumer] of consumers.entries())
-      consumer.withhold(() => messagesOf(this.#dealt()[nth]!));
+      consumer.worker.withhold(() => messagesOf(this.#dealt()[nth]!));
   }
 
   /** Only a message that no other worker keeps shows a replica that ignores a consumer. */
@@ -83,7 +87,7 @@ export class Backlog {
     for (const message of this.#ledger.messages.slice(this.#next)) {
       const isOfSample = this.#next++ < this.#to;
       const open = this.#shares
-        .filter(({ consumer }) => consumer.selects(message))
+        .filter(({ consumer }) => consumer.settings.selects(message))
         .map(({ ofSample, later }) => (isOfSample ? ofSample : later))
         .filter(({ length }) => length < WITHHELD)
         .sort((one, other) => one.length - other.length);
@@ -98,7 +102,7 @@ export class Backlog {
   }
 
   release(): void {
-    for (const { consumer } of this.#shares) consumer.withhold(() => []);
+    for (const { consumer } of this.#shares) consumer.worker.withhold(() => []);
   }
 
   /**

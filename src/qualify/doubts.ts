@@ -76,7 +76,8 @@ export class Doubts {
   /** The messages of a queue are compared when they are delivered, short-lived ones when they come. */
   compared({ matched }: Checked): number {
     const { config, consumers, watch } = this.#stream;
-    if (isQueue(config)) return matched + sumOf(consumers, ({ delivered }) => delivered);
+    if (isQueue(config))
+      return matched + sumOf(consumers, ({ worker }) => worker.deliveries.messages);
     const { overMs } = this.#options.disturbances;
     return (
       matched + [...watch.strays.values()].filter((each) => each && each.sentMs > overMs).length

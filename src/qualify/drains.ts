@@ -19,7 +19,7 @@ const NEXT_EXIT_WITHIN_MS = 250;
 type Queue = Pick<TestedStream, 'name' | 'config' | 'backlog' | 'untested'> & {
   readonly ledger: Pick<TestedStream['ledger'], 'messages'>;
   readonly publisher: Pick<TestedStream['publisher'], 'pausedUntilMs'>;
-  readonly consumers: readonly Pick<TestedStream['consumers'][number], 'isCareful'>[];
+  readonly consumers: readonly { readonly worker: { isCareful: boolean } }[];
 };
 
 type Monitor = Pick<ClusterMonitor, 'refresh' | 'copiesOf' | 'holdersOf'>;
@@ -45,7 +45,7 @@ export class Drains {
       queue.untested.push(EMPTY_RESTART);
       if (queue.backlog !== null || kinds.length === 0) continue;
       this.#drains.push({ queue, due: new Set(kinds), met: new Map(), emptyOn: [] });
-      for (const consumer of queue.consumers) consumer.isCareful = true;
+      for (const consumer of queue.consumers) consumer.worker.isCareful = true;
     }
   }
 
@@ -78,7 +78,7 @@ export class Drains {
       due.delete(kind);
       if (untested.includes(EMPTY_RESTART)) untested.splice(untested.indexOf(EMPTY_RESTART), 1);
       if ([...met.values()].includes(false)) untested.push(EMPTY_RESTART);
-      for (const consumer of consumers) consumer.isCareful = due.size > 0;
+      for (const consumer of consumers) consumer.worker.isCareful = due.size > 0;
     }
   }
 

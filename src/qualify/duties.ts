@@ -265,25 +265,26 @@ function consumersOf(
 ): Duty[] {
   const keepsSequences = !hasSources(config);
   return consumers.flatMap((consumer): Duty[] => {
-    const { name, firstDeliveriesMs, deliveredSeqs, acknowledgements, redeliveries } = consumer;
+    const { name, settings, worker } = consumer;
+    const { firstsMs, seqs, acks } = worker.deliveries;
     const about = { consumer: name, parts: ['pauses'] };
-    const own = due.filter((message) => consumer.selects(message));
+    const own = due.filter(settings.selects);
     return [
       {
         ...about,
         symptom: 'undelivered',
         text: `its consumer ${name} delivered nothing new`,
         isSteady: own.length > 0,
-        attempts: owed(own, [...firstDeliveriesMs.values(), ...endsMs], (message) => {
-          const deliveredMs = firstDeliveriesMs.get(message);
+        attempts: owed(own, [...firstsMs.values(), ...endsMs], (message) => {
+          const deliveredMs = firstsMs.get(message);
           return {
-            atMs: Math.max(message.sentMs, heldMs(deliveredSeqs.get(message))),
-            staysDue: deliveredSeqs.has(message),
+            atMs: Math.max(message.sentMs, heldMs(seqs.get(message))),
+            staysDue: seqs.has(message),
             doneMs: deliveredMs && minOf([deliveredMs, ...endsMs]),
           };
         }).map((each) => (keepsSequences ? each : { ...each, seq: null })),
       },
-      ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
+      ...Object.entries(worker.redeliveries).map(([cause, attempts]): Duty => ({
         ...about,
         symptom: 'undelivered',
         parts: [`pauses after ${cause}`],
@@ -294,7 +295,7 @@ function consumersOf(
         ...about,
         symptom: 'unavailable',
         text: `its consumer ${name} confirmed no acknowledgement`,
-        attempts: acknowledgements,
+        attempts: acks,
       },
     ];
   });

@@ -50,7 +50,7 @@ export class LastLook {
       ...setBacks(endMs, replicas.servers ?? [], this.#stream.watch.sightings),
       ...beyondLedger(this.#stream, replicas.servers ?? [], disturbances),
       ...goneAfterReading(this.#stream, copies, disturbances),
-      ...this.#stream.consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
+      ...this.#stream.consumers.flatMap((each) => (seen ? each.checks.wrongDeliveries(seen) : [])),
       ...this.#stream.alterations.obstacles,
       ...this.#stream.watch.order.obstacles(
         seen?.held.keys() ?? [],
@@ -116,7 +116,7 @@ export class LastLook {
       const found = absenceOf(
         `its consumer ${consumer.name}`,
         servers,
-        await consumer.absentFrom(),
+        await consumer.checks.absentFrom(),
       );
       return found.map((each) => ({ ...each, consumer: consumer.name }));
     });

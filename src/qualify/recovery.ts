@@ -21,7 +21,8 @@ import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
 import { shareOf, THOUSANDTHS, type Obstacle } from './symptoms.js';
 import { CALM_WORK, UNCONFIRMED } from './untested.js';
-import { FINAL_AFTER_MS, type TestedConsumer } from './workloads/consumer.js';
+import { FINAL_AFTER_MS } from './workloads/consumer-checks.js';
+import type { TestedConsumer } from './workloads/consumer.js';
 import type { WorkloadName } from './workloads/list.js';
 import { recorded } from './workloads/load.js';
 import type { Client, Seen } from './workloads/workload.js';
@@ -73,7 +74,7 @@ export class Recovery {
   async inspectConsumers(held: Seen['held']): Promise<Obstacle[]> {
     const obstacles = this.#stream.consumers.map((consumer) =>
       this.#watch.until(
-        () => consumer.inspect(held),
+        () => consumer.checks.inspect(held),
         () => consumer.progress,
       ),
     );
@@ -82,7 +83,9 @@ export class Recovery {
 
   /** Waits until each of these consumers has repeated the message that was open at its update. */
   async redeliveries(consumers: readonly TestedConsumer[]): Promise<Obstacle[]> {
-    const obstacles = consumers.map((consumer) => this.#watch.until(() => consumer.stillOpen()));
+    const obstacles = consumers.map((consumer) =>
+      this.#watch.until(() => consumer.probes.stillOpen()),
+    );
     return (await Promise.all(obstacles)).filter((each) => each !== null);
   }
 
@@ -92,7 +95,7 @@ export class Recovery {
       let attempts = 0;
       const attempt = (): Promise<Obstacle | null> => {
         const inARow = WAKE_UPS * (attempts++ === 0 ? 1 : AFTER_FAILED_STEP);
-        return consumer.wake(this.#options.signal, { inARow, inTurn });
+        return consumer.probes.wake(this.#options.signal, { inARow, inTurn });
       };
       return this.#watch.until(attempt, () => 0);
     });

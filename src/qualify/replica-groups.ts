@@ -31,7 +31,7 @@ export function groupsOf(streams: readonly TestedStream[], admin: JetStreamAdmin
       consumer: consumer.name,
       placement: () => placementIn(admin.consumerInfo(stream.name, consumer.name)),
       stepDown: () => admin.stepDownConsumer(stream.name, consumer.name),
-      mayDrop: () => consumer.mayDrop,
+      mayDrop: () => consumer.checks.mayDrop,
     })),
   ]);
 }

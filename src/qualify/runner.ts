@@ -167,7 +167,7 @@ export class Runner {
         : await reached(() => JetStreamAdmin.open(bed.settings, signal), signal);
     for (const client of [clients.admin, reader])
       if (client !== null) entrances.follow(client.connection);
-    for (const consumer of consumers) void consumer.serve(reader!, signal);
+    for (const consumer of consumers) void consumer.worker.serve(reader!, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     await monitor.refresh();
     for (const { name, watch } of tailed)

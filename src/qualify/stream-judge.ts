@@ -241,16 +241,18 @@ export class StreamJudge {
     const inTurn = pLimit(1);
     await Promise.all([this, ...mirrors].map((judge) => judge.#wake(inTurn)));
     // Under a tight limit, the messages for one would replace those for another.
-    for (const consumer of this.#soundConsumers) await consumer.reachLimits(this.#options.signal);
+    for (const consumer of this.#soundConsumers)
+      await consumer.probes.reachLimits(this.#options.signal);
     for (const judge of [this, ...mirrors])
-      for (const consumer of judge.#soundConsumers) await consumer.tryNaks();
+      for (const consumer of judge.#soundConsumers) await consumer.probes.tryNaks();
     for (const mirror of mirrors)
       if (mirror.#recovery.retried > 0) mirror.stream.untested.push(CALM_WORK);
   }
 
   async #wake(inTurn: LimitFunction): Promise<void> {
     pushAll(this.#obstacles, await this.#recovery.wake(this.#soundConsumers, inTurn));
-    if (this.stream.consumers.some(({ wasLate }) => wasLate)) this.stream.untested.push(CALM_WORK);
+    if (this.stream.consumers.some(({ probes }) => probes.wasLate))
+      this.stream.untested.push(CALM_WORK);
   }
 
   /** Those that have passed a reading, so that no other work wakes them. */
@@ -412,7 +414,9 @@ export class StreamJudge {
         this.#recovery.replicas.servers === null ? null : this.#copies.toRead().length,
       ),
       examined('stored messages', this.#doubts.compared(checked), 1),
-      ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
+      ...this.stream.consumers.map(({ worker }) =>
+        examined('deliveries', worker.deliveries.messages, 1),
+      ),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
     this.#options.onJudged(result);

@@ -432,13 +432,13 @@ export class TestedStream {
         : this.#refusal(error, consumer);
     };
     await placed(() => this.#admin.createStream(forServer(this.config)), signal).catch(refuse());
-    for (const consumer of this.consumers) await consumer.create().catch(refuse(consumer));
+    for (const consumer of this.consumers) await consumer.settings.create().catch(refuse(consumer));
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
     this.#confirm(this.config, objectOf(config));
     this.#noteCreated(objectOf(config));
     for (const consumer of this.consumers) {
-      this.#checkKnown(consumer.sent, consumer.answer, consumer);
-      this.#noteCreated(consumer.answer, consumer);
+      this.#checkKnown(consumer.settings.sent, consumer.settings.answer, consumer);
+      this.#noteCreated(consumer.settings.answer, consumer);
     }
     if (retentionOf(this.config) === 'interest') await this.#untilInterested();
   }
@@ -446,14 +446,14 @@ export class TestedStream {
   /** The defaults of a consumer depend on its stream, and those of a copy on its origins. */
   #noteCreated(answer: Json, consumer?: TestedConsumer): void {
     const configs = [this, ...this.origins].map(({ config }) => config);
-    const request = JSON.stringify([configs, consumer?.planned]);
+    const request = JSON.stringify([configs, consumer?.settings.plan.config]);
     this.created.push({ stream: this.name, consumer: consumer?.name ?? null, request, answer });
   }
 
   /** A replica does not store what comes before it has heard of a consumer. Errors: timeout. */
   async #untilInterested(): Promise<void> {
     const isEverywhere = async (): Promise<boolean> => {
-      const absent = this.consumers.map((consumer) => consumer.absentFrom());
+      const absent = this.consumers.map((consumer) => consumer.checks.absentFrom());
       return (await Promise.all(absent).catch(() => null))?.flat().length === 0;
     };
     if (await poll({ withinMs: PATIENCE_MS, everyMs: POLL_MS }, isEverywhere)) return;

@@ -23,9 +23,9 @@ export class Retention implements Client {
 
   releasedMs(_seq: number, message: Published | null): number {
     if (message === null) return 0;
-    const own = this.#consumers.filter((consumer) => consumer.selects(message));
+    const own = this.#consumers.filter((consumer) => consumer.settings.selects(message));
     if (own.length === 0) return this.#keepsUnselected ? Infinity : 0;
-    return maxOf(own.map((consumer) => consumer.ackedMs(message)));
+    return maxOf(own.map((consumer) => consumer.worker.deliveries.ackedMs(message)));
   }
 
   isSpent(seq: number, message: Published): boolean {

@@ -145,7 +145,7 @@ it.each([100, 1_000])(
     for (let seq = 1; seq <= 202; seq++) {
       const data = stream.ledger.payloadOf(stream.ledger.add('S', 16, Date.now()));
       const rest = { headers: undefined, timestamp: 0n, pulledMs: 0, ack, nak: vi.fn() };
-      stream.consumers[0]!.take({ subject: 'S', data, seq, deliverySeq: seq, ...rest });
+      stream.consumers[0]!.worker.take({ subject: 'S', data, seq, deliverySeq: seq, ...rest });
     }
     expect(await stream.consumers[0]!.audit(NOTHING)).toMatchObject([
       { symptom: 'undelivered', amount: 2 },

@@ -35,7 +35,7 @@ it.each(['delivered', 'ack_floor'])(
     const { stream, admin } = await afterFaults({});
     const consumer = stream.consumers[0]!;
     admin.consumerInfo = () => Promise.resolve({ num_pending: 1 });
-    using _ = withReplicas({ config: consumer.sent, [field]: { stream_seq: 7 } });
+    using _ = withReplicas({ config: consumer.settings.sent, [field]: { stream_seq: 7 } });
     Object.assign(stream.publisher, { mark: () => Promise.resolve(true) });
     expect(partsOf(await consumer.audit(NOTHING))).toContain('position');
   },
@@ -43,7 +43,7 @@ it.each(['delivered', 'ack_floor'])(
 
 it('the settings of a consumer that has stalled are checked', async () => {
   const { stream, recovery } = await afterFaults({});
-  using _ = withReplicas({ config: { ...stream.consumers[0]!.sent, ack_wait: 9 } });
+  using _ = withReplicas({ config: { ...stream.consumers[0]!.settings.sent, ack_wait: 9 } });
   Object.assign(stream.publisher, { mark: () => Promise.resolve(true) });
   expect(partsOf(await recovery.proofs(NOTHING))).toEqual(['ack_wait']);
 });
@@ -59,6 +59,8 @@ it.each([
   update.mockRejectedValue(new LockstepError('timeout', 'no answer'));
   await expect(consumer.change('drawn')).rejects.toThrow('no answer');
   const [, updated] = update.mock.lastCall!;
-  using _ = withReplicas(...haveIt.map((has) => ({ config: has ? updated : consumer.sent })));
-  expect((await consumer.inspect(new Map()))?.symptom).toBe(symptom);
+  using _ = withReplicas(
+    ...haveIt.map((has) => ({ config: has ? updated : consumer.settings.sent })),
+  );
+  expect((await consumer.checks.inspect(new Map()))?.symptom).toBe(symptom);
 });

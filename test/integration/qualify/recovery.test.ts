@@ -113,7 +113,7 @@ it.each([
     const { stream, admin } = await afterFaults({}, {}, { consumer, disturbances });
     admin.consumerInfo = () => Promise.resolve({ delivered: { consumer_seq: 1 } });
     const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
-    expect((await stream.consumers[0]!.inspect(held))?.symptom).toBe(symptom);
+    expect((await stream.consumers[0]!.checks.inspect(held))?.symptom).toBe(symptom);
   },
 );
 
@@ -333,7 +333,7 @@ it.each<[Json, string[]]>([
   async (consumer, symptoms) => {
     const { stream, admin } = await afterFaults({}, {}, { consumer });
     vi.spyOn(stream.publisher, 'mark').mockResolvedValue(true);
-    const info = { config: stream.consumers[0]!.sent, delivered: { consumer_seq: 1 } };
+    const info = { config: stream.consumers[0]!.settings.sent, delivered: { consumer_seq: 1 } };
     admin.consumerInfo = () => Promise.resolve(info);
     const infos = new Map([['n1', { ...info, num_ack_pending: 1 }]]);
     using _infos = vi.spyOn(SHARED.inventory, 'infosOf').mockResolvedValue(infos);
@@ -344,7 +344,7 @@ it.each<[Json, string[]]>([
 
 it('a message that the check of a consumer publishes is no lag of its followers', async () => {
   const { stream } = await afterFaults({});
-  const info = { config: stream.consumers[0]!.sent, num_ack_pending: 0 };
+  const info = { config: stream.consumers[0]!.settings.sent, num_ack_pending: 0 };
   vi.spyOn(stream.publisher, 'mark').mockImplementation(() => {
     info.num_ack_pending++;
     return Promise.resolve(true);
@@ -690,13 +690,13 @@ it.each([
     ack: () => Promise.resolve(true),
   };
   stream.observe(monitor);
-  consumers[0]!.take(delivery);
+  consumers[0]!.worker.take(delivery);
   await expect.poll(() => consumers[0]!.confirmed).toBe(1);
   const exitMs = Date.now();
   disturbances.exit(server, exitMs);
   await expect.poll(() => Date.now()).toBeGreaterThan(exitMs);
   await stream.update({ num_replicas: 1 }, monitor);
-  consumers[0]!.take({ ...delivery, deliverySeq: 2 });
+  consumers[0]!.worker.take({ ...delivery, deliverySeq: 2 });
   const found = await consumers[0]!.audit(NOTHING);
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
@@ -707,10 +707,11 @@ it('the redeliveries of a backlog are no progress of other messages', async () =
   const data = stream.ledger.payloadOf(message);
   const fields = { subject: 'S', data, headers: undefined, seq: 1, timestamp: 0n, pulledMs: 0 };
   const ack = vi.fn();
-  worker.withhold(() => [message]);
-  for (const deliverySeq of [1, 2]) worker.take({ ...fields, deliverySeq, ack, nak: vi.fn() });
+  worker.worker.withhold(() => [message]);
+  for (const deliverySeq of [1, 2])
+    worker.worker.take({ ...fields, deliverySeq, ack, nak: vi.fn() });
   expect(ack).not.toHaveBeenCalled();
-  expect(worker.redeliveries['the ack wait']).toEqual([]);
+  expect(worker.worker.redeliveries['the ack wait']).toEqual([]);
 });
 
 it('a stream without limits is asked for a message that no acknowledgement names', async () => {
@@ -1052,7 +1053,7 @@ it.concurrent.each<[string, Json, Json, number, number, string | undefined]>([
     const workloads: WorkloadName[] = 'allow_msg_ttl' in own ? ['timeToLive'] : [];
     const { stream, recovery, monitor } = await afterFaults(config, {}, { workloads });
     await stream.update(changes, monitor);
-    vi.spyOn(stream.consumers[0]!, 'ackedMs').mockReturnValue(Infinity);
+    vi.spyOn(stream.consumers[0]!.worker.deliveries, 'ackedMs').mockReturnValue(Infinity);
     const held = new Map([2, 3].map((seq) => [seq, stream.ledger.add('S', 16, 0)]));
     const counts = [
       ['n1', { last: 3, messages }],
@@ -1075,7 +1076,7 @@ it.concurrent.each<[string, Json, Json, number, number, string | undefined]>([
 it('an unanswered message without a sequence excuses nothing that a follower keeps', async () => {
   const { stream, recovery, monitor } = await afterFaults({ retention: 'interest', max_msgs: 9 });
   await stream.update({ max_msgs: -1 }, monitor);
-  vi.spyOn(stream.consumers[0]!, 'ackedMs').mockReturnValue(0);
+  vi.spyOn(stream.consumers[0]!.worker.deliveries, 'ackedMs').mockReturnValue(0);
   stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
   stream.ledger.add('S', 16, 0);
   const counts = new Map([0, 1].map((messages) => [`n${messages + 1}`, { last: 1, messages }]));
@@ -1130,7 +1131,7 @@ describe('a consumer whose stream has expired', () => {
       nak: vi.fn(),
     };
     for (const delivery of [ignored!, refused!, old!, ...deliveriesOf(fresh!)])
-      consumers[0]!.take({ headers: undefined, ...rest, ...delivery });
+      consumers[0]!.worker.take({ headers: undefined, ...rest, ...delivery });
     expect((await recovery.audit(NOTHING)).map(({ symptom }) => symptom)).toEqual(symptoms);
   });
 });
@@ -1167,7 +1168,7 @@ it.each<[string, maxDeliver: number, parts: string[]]>([
     for (const seq of [1, 2]) {
       const message = ledger.add('S', 16, Date.now());
       ledger.acknowledge(message, seq);
-      consumers[0]!.take({
+      consumers[0]!.worker.take({
         subject: 'S',
         data: ledger.payloadOf(message),
         headers: undefined,
@@ -1179,7 +1180,7 @@ it.each<[string, maxDeliver: number, parts: string[]]>([
         nak: vi.fn(),
       });
     }
-    const exceeded = consumers[0]!
+    const exceeded = consumers[0]!.checks
       .wrongDeliveries(NOTHING)
       .filter(({ symptom }) => symptom === 'exceeded');
     expect(exceeded.flatMap((each) => each.parts)).toEqual(parts);
@@ -1347,7 +1348,7 @@ it('a stream that stores messages and acknowledges none has stalled', async () =
 
 it('a delivery without a sequence is changed', async () => {
   const { stream, recovery } = await afterFaults({});
-  stream.consumers[0]!.take(null);
+  stream.consumers[0]!.worker.take(null);
   expect(await recovery.proofs(NOTHING)).toMatchObject([{ symptom: 'changed', amount: 1 }]);
 }, 60_000);
 
@@ -1355,7 +1356,7 @@ it('a consumer owes a message that came after the reading, and that its worker w
   const { stream } = await afterFaults({});
   const data = stream.ledger.payloadOf(stream.ledger.add('S', 16, Date.now()));
   const rest = { headers: undefined, timestamp: 0n, pulledMs: 0, ack: vi.fn(), nak: vi.fn() };
-  stream.consumers[0]!.take({ subject: 'S', data, seq: 1, deliverySeq: 1, ...rest });
+  stream.consumers[0]!.worker.take({ subject: 'S', data, seq: 1, deliverySeq: 1, ...rest });
   const [found] = await stream.consumers[0]!.audit(NOTHING);
   expect(found).toMatchObject({ symptom: 'undelivered', amount: 1 });
 });

@@ -14,8 +14,8 @@ function backlogOf(...filters: ((seq: number) => boolean)[]) {
   const lists: (() => readonly Published[])[] = [];
   const consumers = filters.map((filter, at) => ({
     confirmed: 0,
-    selects: ({ seq }: Published) => filter(seq!),
-    withhold: (list: () => readonly Published[]) => void (lists[at] = list),
+    settings: { selects: ({ seq }: Published) => filter(seq!) },
+    worker: { withhold: (list: () => readonly Published[]) => void (lists[at] = list) },
   }));
   publishUpTo(10);
   const backlog = new Backlog({ ledger: { messages }, consumers });

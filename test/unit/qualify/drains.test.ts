@@ -21,7 +21,7 @@ function queueWith(
     untested: [] as string[],
     ledger: { messages: [{ seq }] },
     publisher: { pausedUntilMs: 0 },
-    consumers: [{ isCareful: false }],
+    consumers: [{ worker: { isCareful: false } }],
   };
   const monitor = {
     refresh: () => Promise.resolve(),
@@ -41,18 +41,21 @@ it.concurrent.each([
   await drains.before(KILL);
   expect([queue.publisher.pausedUntilMs > 0, queue.consumers]).toEqual([
     true,
-    [{ isCareful: true }],
+    [{ worker: { isCareful: true } }],
   ]);
   drains.noteExit('n1', KILL);
   expect(queue.publisher.pausedUntilMs).toBeLessThanOrEqual(Date.now());
-  expect([queue.untested, queue.consumers]).toEqual([untested, [{ isCareful: false }]]);
+  expect([queue.untested, queue.consumers]).toEqual([untested, [{ worker: { isCareful: false } }]]);
 });
 
 it('an exit proves nothing for a queue on another server, or once its load has gone on', async () => {
   const { queue, drains } = queueWith({ messages: 0, last: 7 }, 7);
   await drains.before(KILL);
   drains.noteExit('n2', KILL);
-  expect([queue.untested, queue.consumers]).toEqual([[EMPTY_RESTART], [{ isCareful: true }]]);
+  expect([queue.untested, queue.consumers]).toEqual([
+    [EMPTY_RESTART],
+    [{ worker: { isCareful: true } }],
+  ]);
   queue.publisher.pausedUntilMs = 0;
   drains.noteExit('n1', KILL);
   expect(queue.untested).toEqual([EMPTY_RESTART]);
@@ -67,7 +70,7 @@ it.each([
   expect(queue).toMatchObject({
     untested: [EMPTY_RESTART],
     publisher: { pausedUntilMs: 0 },
-    consumers: [{ isCareful: false }],
+    consumers: [{ worker: { isCareful: false } }],
   });
 });
 
@@ -79,9 +82,9 @@ it.each([
   const { queue, drains } = queueWith(report, 7, [STOP, KILL]);
   await drains.before(STOP);
   drains.noteExit('n1', STOP);
-  expect(queue.consumers).toEqual([{ isCareful: true }]);
+  expect(queue.consumers).toEqual([{ worker: { isCareful: true } }]);
   report.messages = messages;
   await drains.before(KILL);
   drains.noteExit('n1', KILL);
-  expect([queue.untested, queue.consumers]).toEqual([untested, [{ isCareful: false }]]);
+  expect([queue.untested, queue.consumers]).toEqual([untested, [{ worker: { isCareful: false } }]]);
 });

@@ -71,17 +71,19 @@ function streamOf(
     const hasFailed = isDown || (most[id]!.hasFailed && id % 4 !== 0);
     return { id, subject: 'a', size: 100, sentMs: atMs, seq: hasFailed ? null : id + 1 };
   });
-  const consumer = {
-    name: 'books',
-    selects: () => true,
-    firstDeliveriesMs: new Map(
+  const deliveries = {
+    firstsMs: new Map(
       attemptsAt('deliveries').flatMap(({ atMs, hasFailed }, id) =>
         hasFailed ? [] : [[messages[id]!, atMs + 1] as const],
       ),
     ),
-    deliveredSeqs: new Map(messages.map((each) => [each, each.seq])),
-    acknowledgements: attemptsAt('confirmations'),
-    redeliveries: {},
+    seqs: new Map(messages.map((each) => [each, each.seq])),
+    acks: attemptsAt('confirmations'),
+  };
+  const consumer = {
+    name: 'books',
+    settings: { selects: () => true },
+    worker: { deliveries, redeliveries: {} },
   };
   return {
     name: 'S',
@@ -370,7 +372,7 @@ it('a partition does not stand for the loss of a server', () => {
 
 it('most acknowledgements must not fail', () => {
   const stream = streamOf({ confirmations: [10, 70] });
-  for (const each of stream.consumers[0]!.acknowledgements)
+  for (const each of stream.consumers[0]!.worker.deliveries.acks)
     if (each.atMs % (4 * SECOND) === 0) Object.assign(each, { hasFailed: false });
   expect(stallsOf(stream, disturbedBy([['n2', 10, 70]]))).toEqual([
     expect.stringMatching(/books confirmed no acknowledgement, again and again$/),
@@ -432,7 +434,7 @@ it.each([
 ])('nothing is redelivered in an outage, and the messages %s', (_, first, deleted, topics) => {
   const stream = Object.assign(streamOf(), { mayLackMessages: true, mayHaveReachedLimits: true });
   const ignored = [2, 3, 4].map((seq) => ({ seq, atMs: 20 * SECOND, hasFailed: true }));
-  stream.consumers[0]!.redeliveries['the ack wait'] = ignored;
+  stream.consumers[0]!.worker.redeliveries['the ack wait'] = ignored;
   stream.watch.stays.add({ first: 1, last: 4, atMs: 21 * SECOND });
   stream.watch.stays.add({ first, last: 9, atMs: 39 * SECOND }, deleted);
   expect(untestedInOutages(stream, disturbedBy([['n2', 10, 40]]))).toEqual(topics);
@@ -459,6 +461,6 @@ it.each<[Work, Seconds, string[]]>([
 it('a message that comes again within the millisecond of its nak has not failed', () => {
   const stream = streamOf();
   const attempts = [true, false].map((hasFailed) => ({ seq: 2, atMs: 30 * SECOND, hasFailed }));
-  stream.consumers[0]!.redeliveries['a nak'] = attempts;
+  stream.consumers[0]!.worker.redeliveries['a nak'] = attempts;
   expect(untestedInOutages(stream, disturbedBy([['n2', 10, 40]]))).toEqual([]);
 });

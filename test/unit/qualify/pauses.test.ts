@@ -160,17 +160,19 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
     consumers: [
       {
         name: 'books',
-        selects,
-        firstDeliveriesMs,
-        deliveredSeqs: new Map(
-          removedMs < Infinity ? [] : messages.map((each) => [each, each.seq]),
-        ),
-        acknowledgements: attempts('confirmation'),
-        redeliveries: {
-          'the ack wait': attempts('redelivery').map((each, seq) => {
-            return { ...each, seq: removedMs < Infinity ? seq : 0 };
-          }),
-          'a nak': attempts('mirror').slice(0, 5),
+        settings: { selects },
+        worker: {
+          deliveries: {
+            firstsMs: firstDeliveriesMs,
+            seqs: new Map(removedMs < Infinity ? [] : messages.map((each) => [each, each.seq])),
+            acks: attempts('confirmation'),
+          },
+          redeliveries: {
+            'the ack wait': attempts('redelivery').map((each, seq) => {
+              return { ...each, seq: removedMs < Infinity ? seq : 0 };
+            }),
+            'a nak': attempts('mirror').slice(0, 5),
+          },
         },
       },
     ],
@@ -376,7 +378,7 @@ it('a kind of request that is not drawn again is named, and not awaited', () => 
 
 it('a consumer that delivers only some messages is named, and so is a copy that falls behind', () => {
   const [stream] = runOf('load', { pause: [0, 0] });
-  const delivered = stream.consumers[0]!.deliveredSeqs as Map<Published, number>;
+  const delivered = stream.consumers[0]!.worker.deliveries.seqs as Map<Published, number>;
   delivered.delete(stream.ledger.messages[20]!);
   expect(noted(stream, 0, 40_000)).toEqual([[], MIXED_WORK]);
   const removing = (removed: number): TestedStream =>

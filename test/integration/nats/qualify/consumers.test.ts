@@ -9,9 +9,11 @@ import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
 import type { StreamsSummary } from '../../../../src/qualify/run.js';
 import { CALM_WORK } from '../../../../src/qualify/untested.js';
 import { ConsumerReplicas } from '../../../../src/qualify/workloads/consumer-replicas.js';
+import { ConsumerProbes } from '../../../../src/qualify/workloads/consumer-probes.js';
 import { CONSUMER_KEY, TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
 import { LongPull } from '../../../../src/qualify/workloads/long-pull.js';
 import { PendingLimit } from '../../../../src/qualify/workloads/pending-limit.js';
+import { Worker } from '../../../../src/qualify/workloads/worker.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, SHOWN, type Harm } from './harmed.js';
 
@@ -86,10 +88,10 @@ onServers('consumers of a scenario', () => {
     ['waiting pulls', 'no new message', (each, isFirst) => isFirst && cameLate(each, 400)],
     ['waiting pulls', 'no redelivery', (each, isFirst) => !isFirst && cameLate(each, 1_500)],
   ])('%s: a consumer fails with "%s"', async (part, text, isLost) => {
-    const { take } = TestedConsumer.prototype;
+    const { take } = Worker.prototype;
     const seen = new Set<number>();
-    const spy = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
+    const spy = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+      this: Worker,
       delivery,
     ) {
       const isFirst = !seen.has(delivery!.seq);
@@ -107,9 +109,9 @@ onServers('consumers of a scenario', () => {
   });
 
   it('a waiting pull without redeliveries is found in queues and with max_deliver', async () => {
-    const { take } = TestedConsumer.prototype;
-    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
+    const { take } = Worker.prototype;
+    using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+      this: Worker,
       delivery,
     ) {
       if (delivery!.attempt === 1 || !cameLate(delivery!, 1_500)) take.call(this, delivery);
@@ -165,9 +167,9 @@ onServers('consumers of a scenario', () => {
   it.each(['redelivery after a nak', 'message after an acknowledgement'])(
     'a consumer that pushes no %s is found',
     async (text) => {
-      const [{ take }, { fill }] = [TestedConsumer.prototype, PendingLimit.prototype];
+      const [{ take }, { fill }] = [Worker.prototype, PendingLimit.prototype];
       const beyondLimit: number[] = [];
-      using wake = vi.spyOn(TestedConsumer.prototype, 'wake');
+      using wake = vi.spyOn(ConsumerProbes.prototype, 'wake');
       using _fill = vi.spyOn(PendingLimit.prototype, 'fill').mockImplementation(function (
         this: PendingLimit,
         limit,
@@ -181,8 +183,8 @@ onServers('consumers of a scenario', () => {
           return message;
         });
       });
-      using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-        this: TestedConsumer,
+      using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+        this: Worker,
         delivery,
       ) {
         const refused = this.redeliveries['a nak'].map(({ seq }) => seq);
@@ -199,9 +201,9 @@ onServers('consumers of a scenario', () => {
   );
 
   it('ignored naks are found in a mirror, and named in a stream with sources', async () => {
-    const { take } = TestedConsumer.prototype;
-    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
+    const { take } = Worker.prototype;
+    using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+      this: Worker,
       delivery,
     ) {
       take.call(this, { ...delivery!, nak: () => undefined });
@@ -217,9 +219,9 @@ onServers('consumers of a scenario', () => {
   });
 
   it('deliveries that a very short ack wait replaces are no skip', async () => {
-    const { take } = TestedConsumer.prototype;
-    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
+    const { take } = Worker.prototype;
+    using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+      this: Worker,
       delivery,
     ) {
       if (![10, 20].includes(delivery!.seq)) take.call(this, delivery);
@@ -232,9 +234,9 @@ onServers('consumers of a scenario', () => {
   });
 
   it('a mirror that does not wake the pulls of its consumer is found', async () => {
-    const { take } = TestedConsumer.prototype;
-    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
+    const { take } = Worker.prototype;
+    using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+      this: Worker,
       delivery,
     ) {
       if (!cameLate(delivery!, 400)) take.call(this, delivery);
@@ -280,11 +282,11 @@ onServers('consumers of a scenario', () => {
     });
 
     it('a full consumer that delivers nothing again is found', async () => {
-      const { take } = TestedConsumer.prototype;
+      const { take } = Worker.prototype;
       using reach = vi.spyOn(PendingLimit.prototype, 'reach');
       let alone: number | undefined;
-      using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-        this: TestedConsumer,
+      using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+        this: Worker,
         delivery,
       ) {
         const isFull = reach.mock.settledResults.at(-1)?.type === 'incomplete';
@@ -319,10 +321,10 @@ onServers('consumers of a scenario', () => {
   });
 
   it('a consumer that gets no delete markers has skipped them', async () => {
-    const { take } = TestedConsumer.prototype;
+    const { take } = Worker.prototype;
     let deliverySeq = 0;
-    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
+    using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+      this: Worker,
       delivery,
     ) {
       if (delivery!.data.length === 0) void delivery!.ack();
@@ -347,10 +349,10 @@ onServers('consumers of a scenario', () => {
   it.each([1, 2])(
     'lost deliveries of attempt %i are found without a gap in the numbers',
     async (attempt) => {
-      const { take } = TestedConsumer.prototype;
+      const { take } = Worker.prototype;
       let deliverySeq = 0;
-      using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-        this: TestedConsumer,
+      using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+        this: Worker,
         delivery,
       ) {
         const isHit = delivery!.seq % 3 === 0;
@@ -383,7 +385,7 @@ onServers('consumers of a scenario', () => {
   it('the last update of a consumer meets an open message, and a waiting pull follows', async () => {
     using leave = vi.spyOn(TestedConsumer.prototype, 'leaveOneOpen');
     using change = vi.spyOn(TestedConsumer.prototype, 'change');
-    using wake = vi.spyOn(TestedConsumer.prototype, 'wake');
+    using wake = vi.spyOn(ConsumerProbes.prototype, 'wake');
     const streams = [{ config: { name: 'S' }, consumers: ['books'], workloads: ['lifecycle'] }];
     const { summary } = await runHarmed({ servers: 1, streams });
     expect(summary.verdict).toBe('held');
@@ -395,11 +397,11 @@ onServers('consumers of a scenario', () => {
   });
 
   it('an update that stops the redeliveries until the next message is found', async () => {
-    const { take } = TestedConsumer.prototype;
+    const { take } = Worker.prototype;
     using leave = vi.spyOn(TestedConsumer.prototype, 'leaveOneOpen');
     let isWoken = true;
-    using _take = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
+    using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+      this: Worker,
       delivery,
     ) {
       if (delivery!.attempt === 1)
@@ -412,10 +414,10 @@ onServers('consumers of a scenario', () => {
   });
 
   it('a consumer that stops in the series is found, although its messages expire', async () => {
-    const { take } = TestedConsumer.prototype;
+    const { take } = Worker.prototype;
     using series = vi.spyOn(Publisher.prototype, 'series');
-    using _dead = vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
+    using _dead = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+      this: Worker,
       delivery,
     ) {
       if (series.mock.calls.length === 0) take.call(this, delivery);

@@ -32,7 +32,7 @@ import {
 } from '../../../../src/qualify/untested.js';
 import { StreamJudge } from '../../../../src/qualify/stream-judge.js';
 import { StreamWatch } from '../../../../src/qualify/watch.js';
-import { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
+import { Worker } from '../../../../src/qualify/workloads/worker.js';
 import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
 import { ACCOUNT } from '../../../../src/testbed/testbed.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -493,12 +493,10 @@ onServers('the readings of a stream', () => {
       return copies;
     });
     // As on a busy machine, the serial worker is still at the series when the reading is due.
-    const take: TestedConsumer['take'] = Reflect.get(TestedConsumer.prototype, 'take');
-    vi.spyOn(TestedConsumer.prototype, 'take').mockImplementation(function (
-      this: TestedConsumer,
-      delivery,
-    ) {
-      if (this.sent['max_ack_pending'] === 1) setTimeout(() => take.call(this, delivery), 15);
+    const take: Worker['take'] = Reflect.get(Worker.prototype, 'take');
+    vi.spyOn(Worker.prototype, 'take').mockImplementation(function (this: Worker, delivery) {
+      if (this.settings.sent['max_ack_pending'] === 1)
+        setTimeout(() => take.call(this, delivery), 15);
       else take.call(this, delivery);
     });
     // A worker that lags leaves a backlog of its own.
@@ -510,7 +508,7 @@ onServers('the readings of a stream', () => {
       const { name, ledger, consumers } = this.stream;
       const open = () =>
         ledger.messages.filter(
-          (each) => each.seq !== null && consumers[0]!.ackedMs(each) === Infinity,
+          (each) => each.seq !== null && consumers[0]!.worker.deliveries.ackedMs(each) === Infinity,
         );
       if (name === 'SERIAL')
         await vi.waitFor(() => expect(open()).toHaveLength(0), DRAINED_WITHIN_MS);

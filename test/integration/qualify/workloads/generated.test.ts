@@ -79,7 +79,7 @@ async function run(
     await settled();
   };
   setFaults(false);
-  for (const consumer of consumers) await consumer.create();
+  for (const consumer of consumers) await consumer.settings.create();
   await publisher.mark();
   if (turn !== undefined) for (const client of stream.clients) await client.prepare?.(turn);
   const inspected: (Obstacle | null)[] = [];
@@ -91,7 +91,7 @@ async function run(
     if (round === ROUNDS) {
       disturbances.overMs = Date.now();
       model.endFaults();
-      for (const consumer of consumers) inspected.push(await consumer.inspect(new Map()));
+      for (const consumer of consumers) inspected.push(await consumer.checks.inspect(new Map()));
     }
     for (let sent = 0; sent < perRound; sent++)
       await publisher.publish(publisher.nextSubject(), 16);

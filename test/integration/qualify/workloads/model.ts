@@ -83,7 +83,9 @@ export class Model {
   /** Expires messages, and lets each consumer deliver what is open. */
   tick(consumers: readonly TestedConsumer[]): void {
     for (const { seq, subject, payload: data, expiresMs, ...rest } of this.messages.values()) {
-      const own = consumers.filter(({ sent }) => (sent['filter_subject'] ?? subject) === subject);
+      const own = consumers.filter(
+        ({ settings }) => (settings.sent['filter_subject'] ?? subject) === subject,
+      );
       const open = own.filter(({ name }) => !this.#acked.has(`${name} ${seq}`));
       const { retention } = this.#config;
       const isTaken = retention === 'interest' || (retention === 'workqueue' && own.length > 0);
@@ -109,8 +111,8 @@ export class Model {
         const deliverySeq = (this.#deliveries.get(consumer.name) ?? 0) + 1;
         this.#deliveries.set(consumer.name, deliverySeq);
         const fields = { seq, deliverySeq, ...rest };
-        const pulledMs = 'deliver_subject' in consumer.sent ? null : Date.now();
-        consumer.take({ subject, data, ...fields, pulledMs, ack, nak: () => undefined });
+        const pulledMs = 'deliver_subject' in consumer.settings.sent ? null : Date.now();
+        consumer.worker.take({ subject, data, ...fields, pulledMs, ack, nak: () => undefined });
       }
     }
   }

@@ -1,0 +1,164 @@
+/** What a tested consumer has to show after the faults, with messages that are published for that purpose. */
+import { maxOf, minOf } from '../../base/collections.js';
+import { grouped } from '../../base/text.js';
+import { passes, poll } from '../../io/waits.js';
+import { originsOf } from '../config.js';
+import { SIZE_MIN, type Published } from '../ledger.js';
+import type { Obstacle } from '../symptoms.js';
+import { WAIT_NS_MAX } from './consumer-config.js';
+import type { ConsumerSettings } from './consumer-settings.js';
+import type { Probe } from './long-pull.js';
+import { FOR_THE_DELIVERY, probesOf, subjectsFor, type Probing } from './probes.js';
+import type { Cause } from './redelivery-limits.js';
+import type { Worker } from './worker.js';
+import type { Context } from './workload.js';
+
+/** A longer wait is an incident. */
+const FOR_A_REDELIVERY = { withinMs: 3_000 + WAIT_NS_MAX / 1e6, everyMs: 20 };
+
+export class ConsumerProbes {
+  /** What the latest probes of a waiting pull have covered. */
+  covered: 'nothing' | 'new messages' | 'open messages' = 'nothing';
+  readonly #settings: ConsumerSettings;
+  readonly #worker: Worker;
+  readonly #context: Context;
+
+  constructor(settings: ConsumerSettings, worker: Worker, context: Context) {
+    this.#settings = settings;
+    this.#worker = worker;
+    this.#context = context;
+  }
+
+  /** Whether a delivery to its waiting worker took long, and still came. */
+  get wasLate(): boolean {
+    return this.#worker.longPull?.wasLate === true;
+  }
+
+  /** An update has to keep an open message. A repeat of the confirmed ones counts too, once a later one has come. */
+  async leaveOneOpen(): Promise<void> {
+    const [subject] = subjectsFor(this.#context, this.#settings.selects);
+    if (subject === undefined) return;
+    this.#worker.dueMistakes = ['the ack wait'];
+    const sent = await this.#context.publisher.publish(subject, SIZE_MIN);
+    await poll(
+      FOR_THE_DELIVERY,
+      () => sent.seq === null || this.#worker.deliveries.deliveredMs(sent) > 0,
+    );
+  }
+
+  /** The message that was open at an update has to come again, without the help of a new one. */
+  async stillOpen(): Promise<Obstacle | null> {
+    const message = this.#worker.leftOpen;
+    if (message === null || !this.#settings.hasSpareDelivery) return null;
+    const seq = this.#worker.deliveries.seqs.get(message)!;
+    const hasReturned = await poll(FOR_A_REDELIVERY, () => !this.#worker.isOwed(message));
+    if (hasReturned || !(await this.#isHeld(seq))) return null;
+    const text = `${this.#settings.title} has not delivered ${grouped(seq)} again, which was open at its update`;
+    return {
+      symptom: 'undelivered',
+      amount: 1,
+      parts: ['redeliveries'],
+      consumer: this.#settings.plan.name,
+      text,
+    };
+  }
+
+  /** A worker that only waits has to get new messages, and redeliveries unless those can be gone by then. */
+  async wake(signal: AbortSignal, probing: Probing): Promise<Obstacle | null> {
+    if (this.#worker.longPull === null) return null;
+    // A redelivery would wake it, too.
+    const due = this.#worker.dueMistakes.splice(0);
+    await passes(Math.max(0, this.#worker.ignoredUntilMs - Date.now()), signal);
+    // No workload runs meanwhile.
+    const leavesOpen = this.#settings.hasSpareDelivery && !this.#context.mayHaveReachedLimits();
+    const probes = this.#probes(probing, leavesOpen);
+    const missed = await this.#worker.longPull.firstMissed(probes, signal);
+    if (probes.length > 0) this.covered = leavesOpen ? 'open messages' : 'new messages';
+    this.#worker.dueMistakes = due;
+    if (missed === null) return null;
+    const { title, isPush } = this.#settings;
+    const text = `${title} ${isPush ? 'pushes' : 'gives a waiting pull'} no ${missed.what}`;
+    return {
+      symptom: 'undelivered',
+      amount: 1,
+      parts: [isPush ? 'single pushes' : 'waiting pulls'],
+      consumer: this.#settings.plan.name,
+      text,
+    };
+  }
+
+  #probes(probing: Probing, leavesOpen: boolean): Probe[] {
+    const mistakeNext = (cause: Cause): (() => boolean) => {
+      const all = this.#worker.redeliveries[cause];
+      const { length: from } = all;
+      this.#worker.dueMistakes = [cause];
+      return () => {
+        const since = all.slice(from);
+        const owed = since.find(({ hasFailed }) => hasFailed);
+        return since.some(({ seq, hasFailed }) => !hasFailed && seq === owed?.seq);
+      };
+    };
+    const isMirror = originsOf(this.#context.configs()[0]!).length > 0;
+    return probesOf(this.#context, probing, {
+      isCopied: isMirror ? (seq) => this.#isHeld(seq) : undefined,
+      selects: this.#settings.selects,
+      hasGot: (message) => this.#worker.deliveries.deliveredMs(message) > 0,
+      leavesOpen: leavesOpen
+        ? {
+            mistakeNext,
+            limit: maxOf(this.#settings.pendingLimits),
+            fill: (limit, publish) => this.#worker.pendingLimit.fill(limit, publish),
+          }
+        : null,
+    });
+  }
+
+  /** Brings it to its limits, and leaves many messages open. The next audit reports the result. */
+  async reachLimits(signal: AbortSignal): Promise<void> {
+    const { publisher, mayLackMessages } = this.#context;
+    const subjects = subjectsFor(this.#context, this.#settings.selects);
+    if (subjects.length === 0) return;
+    const publish = (nth = 0): Promise<Published> =>
+      publisher.publish(subjects[nth % subjects.length]!, SIZE_MIN);
+    const isStored = async ({ seq }: Published): Promise<boolean> =>
+      seq !== null && (!mayLackMessages() || (await this.#isHeld(seq)));
+    const due = this.#worker.dueMistakes.splice(0);
+    await passes(Math.max(0, this.#worker.ignoredUntilMs - Date.now()), signal);
+    const {
+      shortestWaitMs: waitMs,
+      pendingLimits: limits,
+      maxDeliver,
+      limitsDeliveries,
+      lifeMs,
+    } = this.#settings;
+    const pendingMs = Math.min(limitsDeliveries ? waitMs : Infinity, lifeMs);
+    const rules = { limit: maxOf(limits), room: minOf(limits), maxDeliver, waitMs, pendingMs };
+    // A message that is used up has to give up its room.
+    await this.#worker.redeliveryLimits.reach({
+      publish,
+      publishOther: () => publish(1),
+      isStored,
+    });
+    const delivered = (): number => this.#worker.deliveries.messages;
+    await this.#worker.pendingLimit.reach({ ...rules, publish, isStored, delivered }, signal);
+    this.#worker.dueMistakes = due;
+  }
+
+  /** If a nak has been idle, sends as many as it takes to tell. The next audit reports the result. */
+  async tryNaks(): Promise<void> {
+    const [subject] = subjectsFor(this.#context, this.#settings.selects);
+    if (subject === undefined || !this.#worker.redeliveryLimits.doubtsNaks) return;
+    const due = this.#worker.dueMistakes;
+    await this.#worker.redeliveryLimits.tryNaks(() => {
+      this.#worker.dueMistakes = ['a nak'];
+      return this.#context.publisher.publish(subject, SIZE_MIN);
+    });
+    this.#worker.dueMistakes = due;
+  }
+
+  /** Whether its stream gives the message of this sequence now. */
+  async #isHeld(seq: number): Promise<boolean> {
+    const { admin, stream } = this.#context;
+    return (await admin.messageAt(stream, seq).catch(() => null)) !== null;
+  }
+}
