@@ -378,7 +378,7 @@ it('a kind of request that is not drawn again is named, and not awaited', () => 
 
 it('a consumer that delivers only some messages is named, and so is a copy that falls behind', () => {
   const [stream] = runOf('load', { pause: [0, 0] });
-  const delivered = stream.consumers[0]!.worker.deliveries.seqs as Map<Published, number>;
+  const delivered = stream.consumers[0]!.worker.deliveries.seqs;
   delivered.delete(stream.ledger.messages[20]!);
   expect(noted(stream, 0, 40_000)).toEqual([[], MIXED_WORK]);
   const removing = (removed: number): TestedStream =>
