@@ -101,8 +101,10 @@ export interface Holder {
   readonly connection: { readonly isOpen: boolean };
   readonly process: ClientProcess;
   readonly sinceMs: number;
-  /** What it last said of the message: that it is at work, or a nak. */
-  readonly said?: 'progress' | 'nak';
+  /** What it last said of the message: that it is at work, a nak, or an answer that a fault has lost. */
+  readonly said?: 'progress' | 'nak' | 'lost answer';
+  /** It has reported progress on this delivery, and its timer may outlive the handler. */
+  readonly hasReported?: boolean;
 }
 
 /** Upstream: consumer.go, JsAckWaitDefault. */
@@ -167,13 +169,16 @@ export class ConsumerRecord {
   }
 
   addLostAck(seq: number): void {
-    this.#holders.delete(seq);
+    const holder = this.#holders.get(seq);
+    if (holder?.hasReported === true) this.#holders.set(seq, { ...holder, said: 'lost answer' });
+    else this.#holders.delete(seq);
   }
 
   /** Whether a living process has yet to answer a message that it got at this time or later. */
   isInHandSince(fromMs: number): boolean {
     return [...this.#holders.values()].some(
-      ({ process, sinceMs, said }) => !process.isEnded && said !== 'nak' && sinceMs >= fromMs,
+      ({ process, sinceMs, said = 'progress' }) =>
+        !process.isEnded && said === 'progress' && sinceMs >= fromMs,
     );
   }
 
@@ -207,7 +212,8 @@ export class ConsumerRecord {
 
   #hear(seq: number, said: 'progress' | 'nak', delayMs: number): void {
     const holder = this.#holders.get(seq);
-    if (holder !== undefined) this.#holders.set(seq, { ...holder, said });
+    const hasReported = said === 'progress' || holder?.hasReported === true;
+    if (holder !== undefined) this.#holders.set(seq, { ...holder, said, hasReported });
     const { attempt = 1 } = this.#timers.get(seq) ?? {};
     const delay = delayMs > 0 ? { ms: delayMs, sinceMs: Date.now() } : null;
     this.#timers.set(seq, { attempt, delay });

@@ -10,8 +10,8 @@ const SLACK_MS = 2_000;
  * lost unseen, so one that has been silent for much longer than any handler takes has let go. So has
  * a handler that only logs the failure of a dependency, but not of a message that came after it.
  *
- * But a timer may report progress on a message that its handler has left, and the server would then
- * never send it again. Only a long silence rules that out.
+ * But a timer may report progress on a message that its handler has left, also with a nak or a lost
+ * ack, and the server would then never send it again. Only a long silence rules that out.
  */
 export function mayBeAtWork(
   holder: Holder | null,
@@ -19,11 +19,11 @@ export function mayBeAtWork(
   awaitsReports: boolean,
 ): boolean {
   if (holder === null || holder.process.isEnded) return false;
-  const { connection, process, sinceMs, said } = holder;
+  const { connection, process, sinceMs, said, hasReported = false } = holder;
   const hasFailed = process.lostDependencyMs >= sinceMs;
-  if (connection.isOpen && !hasFailed) return true;
+  if (connection.isOpen && !hasFailed && said !== 'lost answer') return true;
   const handlerMs = 2 * (slowestHandlerMs ?? 0) + SLACK_MS;
-  const mayReport = said === 'progress' || (hasFailed && said !== 'nak' && awaitsReports);
+  const mayReport = hasReported || (hasFailed && said !== 'nak' && awaitsReports);
   const mayWait = mayReport || process.hasUnanswered || slowestHandlerMs === null;
   return process.silentMs < (mayWait ? Math.max(SILENT_MS, handlerMs) : handlerMs);
 }

@@ -179,6 +179,18 @@ it('an ack that a fault has taken overtakes nothing', async () => {
 });
 
 it.each([
+  [29_999, 0],
+  [30_000, 1],
+])('%i ms after a report of progress and a lost ack, a message gets %i naks', async (ms, naks) => {
+  using clock = vi.spyOn(Date, 'now').mockReturnValue(1e12);
+  const traffic = trafficAfter('+WPI');
+  const record = traffic.stream('S').consumer('c');
+  record.addLostAck(1);
+  clock.mockReturnValue(1e12 + ms);
+  expect([await naksFor(traffic, {}), record.isInHandSince(0)]).toEqual([naks, false]);
+});
+
+it.each([
   ['in hand', [], 0],
   ['put off for a second', ['-NAK 1s'], 0],
   ['put off for 20 s', ['-NAK 20s'], 1],

@@ -4,6 +4,8 @@ import type { Holder } from '../../../../../src/kit/service/records.js';
 import { mayBeAtWork } from '../../../../../src/kit/service/search/holder.js';
 
 const FAILED = { isOpen: true, lostDependencyMs: 2, silentMs: 3_000 };
+const REPORTED = { hasReported: true, silentMs: 9_000 };
+const LOST = { isOpen: true, said: 'lost answer' };
 
 it.each([
   ['its connection is open', { isOpen: true, silentMs: 99_000 }, 10, true],
@@ -11,7 +13,10 @@ it.each([
   ['a timer may report progress after a failed dependency', FAILED, 10, true],
   ['no such report has come', { ...FAILED, silentMs: 31_000 }, 10, false],
   ['the trial awaits no such report', { ...FAILED, awaitsReports: false }, 10, false],
-  ['its next report may be due', { said: 'progress', silentMs: 9_000 }, 10, true],
+  ['its next report may be due', { ...REPORTED, said: 'progress' }, 10, true],
+  ['its timer may outlive a nak', { ...FAILED, ...REPORTED, said: 'nak' }, 10, true],
+  ['its timer may outlive a lost ack', { ...LOST, ...REPORTED }, 10, true],
+  ['its timer has ended with a lost ack', { ...LOST, ...REPORTED, silentMs: 31_000 }, 10, false],
   [
     'it got the message again after that',
     { isOpen: true, lostDependencyMs: 0, silentMs: 3_000 },
