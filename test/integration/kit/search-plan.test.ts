@@ -1234,8 +1234,8 @@ it('plans a point once, also if there are more tries than frames', () => {
 });
 
 it.each([
-  ['created paid sent', 1, 'sigterm', ['in.created']],
-  ['created paid sent', 30, 'sigterm', []],
+  ['created paid sent created paid sent', 1, 'sigterm', ['in.created']],
+  ['created paid sent created paid sent', 30, 'sigterm', []],
   ['paid paid paid paid paid', 1, 'randomKill', []],
   ['paid paid paid paid paid', 1, 'sigterm', [undefined]],
 ] as const)(
@@ -1244,7 +1244,11 @@ it.each([
     const messages = kinds.split(' ').map((kind, at) => {
       return { subject: `in.${kind}`, receivedMs: ms * at, ackedMs: Math.max(ms, 20) * at + 20 };
     });
-    const unheld = pointsOf(baselineOf(messages), fault).filter(({ hold }) => hold === 0);
+    // The last handler of a kind has such trials for another reason.
+    const unheld = pointsOf(baselineOf(messages), fault).filter(
+      ({ hold, nth, subject }) =>
+        hold === 0 && nth !== (subject === undefined ? messages.length : 2),
+    );
     expect([...new Set(unheld.map(({ subject }) => subject))]).toEqual(subjects);
   },
 );
@@ -1429,6 +1433,24 @@ it('each HTTP port of a service gets a point on a route that they share', () => 
   ]);
 });
 
+it.each<[kinds: string, ms: number, subject: string, nth: number, holds: unknown[]]>([
+  ['a b a b a b', 1, 'in.b', 3, [0]],
+  ['a b a b a b', 1, 'in.a', 3, [undefined, 0]],
+  ['a b a b a b', 30, 'in.b', 3, [undefined]],
+  ['a b a b a b', 30, 'in.a', 3, [undefined]],
+])(
+  'a service may collect %s, %i ms apart, so the kills in %s %i have the holds %j',
+  (kinds, ms, subject, nth, holds) => {
+    const messages = kinds.split(' ').map((kind, at) => {
+      return { subject: `in.${kind}`, receivedMs: ms * at, ackedMs: Math.max(ms, 20) * at + 20 };
+    });
+    const last = pointsOf(baselineOf(messages), 'randomKill').filter(
+      (point) => point.subject === subject && point.nth === nth,
+    );
+    expect([...new Set(last.map(({ hold }) => hold))]).toEqual(holds);
+  },
+);
+
 it('SIGTERM also comes late in a handler, which may begin with a pause', () => {
   const points = pointsOf(baselineOf(work([200, 200], 'serial', () => 0)), 'sigterm');
   expect(points.map(({ delay }) => delay)).toContain('180ms');
@@ -1441,8 +1463,9 @@ it('a crash is followed by a new message of each kind that the test has left, in
     const messages = work([20, 20], 'serial', (at) => kinds[at]!);
     const baseline = { ...baselineOf(messages), sentSingly: prng.pick('singly', [0, 10]) };
     const points = pointsOf(baseline, 'killBeforeAck', 'randomKill');
-    for (const { subject, nth, hold = 10 } of points) {
+    for (const { fault, subject, nth, hold = 10 } of points) {
       const own = messages.indexOf(messages.filter((each) => each.subject === subject)[nth! - 1]!);
+      if (fault === 'randomKill' && hold === 0 && own === kinds.lastIndexOf(kinds[own]!)) continue;
       const from = (at: number): Set<number> => new Set(kinds.slice(at));
       expect(hold, `seed ${seed}`).toBeGreaterThan(Math.min(own + 1, 9));
       expect(from(hold - 1), `seed ${seed}`).toEqual(from(Math.min(own + 1, 9)));

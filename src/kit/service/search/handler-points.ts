@@ -101,21 +101,49 @@ function siteGoals(
       .map((goal, nth) => {
         // An empty state lasts for the whole of the first handler, so one moment in it is enough.
         const own = edges.filter((edge) => edge === 'last' || (at === 0 && nth === 0));
-        return { ...goal, points: [...goal.points, ...atEdges(goal, path, own)], ...path.aim };
+        return {
+          ...goal,
+          points: [...goal.points, ...atEdges(goal, path, own, service)],
+          ...path.aim,
+        };
       }),
   );
 }
 
 /** The moments of a goal once more, in these handlers. */
-function atEdges({ points, handler }: Goal, path: Path, edges: readonly Edge[]): Point[] {
+function atEdges(
+  { points, handler }: Goal,
+  path: Path,
+  edges: readonly Edge[],
+  service: KnownService,
+): Point[] {
   const { places, steps, ends, isUnanswered } = path;
   // With one ack for a batch, the goals of batches cover the last one.
   const isBatched = ends.length > 0 && ends.length < steps.length;
   if (handler?.isQuick === true || isBatched || isUnanswered) return [];
-  return edges.flatMap((edge) => {
-    const nth = places.at(edge === 'first' ? 0 : -1)!;
-    return (edge === 'first' ? points.slice(0, 1) : points).map((each) => ({ ...each, nth }));
-  });
+  return edges.flatMap((edge) =>
+    edge === 'first'
+      ? points.slice(0, 1).map((each) => ({ ...each, nth: places[0]! }))
+      : holdsAt(steps.at(-1)!, service).flatMap((hold) =>
+          points.map((each) => ({ ...each, nth: places.at(-1)!, ...hold })),
+        ),
+  );
+}
+
+/**
+ * A service may collect its messages before it handles any. It would wait for one that is held back, and
+ * begin after the signal. So a message that came with others gets a trial in which all come.
+ */
+function holdsAt(step: TimedStep, { steps }: KnownService): Point[] {
+  const inputs = inputsIn(steps);
+  const own = inputs.filter((each) => sourceKey(each) === sourceKey(step));
+  const isLast = step === inputs.at(-1);
+  const at = own.indexOf(step);
+  const [earlier, later] = isLast ? [own[at - 1], step] : [step, own[at + 1]];
+  const wereTogether = earlier && later && later.atMs < (endOf(earlier, steps)?.atMs ?? 0);
+  if (wereTogether !== true) return [{}];
+  // After the very last message, a hold would leave no later work either.
+  return isLast ? [{ hold: 0 }] : [{}, { hold: 0 }];
 }
 
 /**
