@@ -14,6 +14,9 @@ const EXIT_SLACK_MS = 5_000;
 /** A server that answers a request while it shuts down has ended this long after it. */
 const STOPPED_WITHIN_MS = 15_000;
 
+/** A server that is ready again gets messages within this time. */
+const WRITES_WITHIN_MS = 2_000;
+
 /** A fault is recorded within this time after it has taken effect. */
 const SEEN_WITHIN_MS = 2_000;
 
@@ -143,6 +146,14 @@ export class Disturbances {
   restart(server: string, atMs: number): void {
     const exit = this.#exits.findLast((each) => each.server === server);
     if (exit !== undefined) exit.untilMs = atMs;
+  }
+
+  /** Whether a server has had to start from files that it wrote after an earlier restart. */
+  hasRestartedAgain(server: string): boolean {
+    const own = this.#exits.filter((exit) => exit.server === server);
+    return own
+      .slice(1)
+      .some(({ fromMs, isWiped }, at) => !isWiped && fromMs >= own[at]!.untilMs + WRITES_WITHIN_MS);
   }
 
   /** Whether a server cannot have answered between these times. */

@@ -24,6 +24,7 @@ import type { Inventory } from './inventory.js';
 import { untilFollowing } from './mixed-followers.js';
 import { MixedLeaders } from './mixed-leaders.js';
 import { untilWorkingInOutage } from './outages.js';
+import { Pacing } from './pacing.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import { groupsOf } from './replica-groups.js';
 import type { TestedStream } from './stream.js';
@@ -112,6 +113,7 @@ export class FaultSchedule {
   readonly #upgrades: Progress[] = [];
   readonly #mixedLeaders: MixedLeaders;
   readonly #drains: Drains;
+  readonly #pacing: Pacing;
   #startedMs = 0;
 
   constructor(options: ScheduleOptions) {
@@ -120,6 +122,7 @@ export class FaultSchedule {
     for (const fault of plan.faults) this.#progress.set(fault.id, progressOf(fault));
     this.#mixedLeaders = new MixedLeaders([...streams.values()], admin, disturbances);
     this.#drains = new Drains([...streams.values()], plan.faults, monitor);
+    this.#pacing = new Pacing([...streams.values()]);
     const isReplicated = (name: string): boolean => replicasOf(streams.get(name)!.config) > 1;
     this.#injector = new ServerInjector({
       seed: plan.seed,
@@ -156,6 +159,7 @@ export class FaultSchedule {
   /** Resolves when every fault is over and every server runs again, or after the signal. */
   async run(signal: AbortSignal): Promise<void> {
     const { plan, streams, disturbances } = this.#options;
+    await using _pacing = this.#pacing;
     this.#startedMs = performance.now();
     signal.addEventListener('abort', () => this.#injector.release());
     await Promise.all(
@@ -242,9 +246,11 @@ export class FaultSchedule {
     const { bed, monitor, disturbances, onError } = this.#options;
     // An update moves no leader, and a fault just after it has to meet the work that it began.
     let isUrgent = this.#followsUpdateAtOnce(fault);
+    let isFirst = true;
     const look = async (): Promise<void> => {
       if (!isUrgent) await monitor.refresh();
-      isUrgent = false;
+      if (!isUrgent && isFirst) await this.#pacing.beforeKill(fault);
+      [isUrgent, isFirst] = [false, false];
       progress.roles = this.#currentRoles();
       progress.holders = this.#currentHolders();
       progress.living = bed.servers.servers.flatMap((each) =>
@@ -416,6 +422,7 @@ export class FaultSchedule {
         bed.serverOf(each),
       );
       if (outcome.kind === 'partition') disturbances.partitions.add(id);
+      this.#pacing.inPartition(progress.fault);
       // A step-down is dated by its last request. That may be an idle repeat, which would cut a hang in two.
       const isStepDown = outcome.kind === 'stepDown' || outcome.kind === 'consumerStepDown';
       if (upsets(progress.fault))

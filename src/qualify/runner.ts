@@ -13,7 +13,14 @@ import { complaintOf } from '../nats/servers/monitor.js';
 import type { Reason } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
 import { Testbed, type ServerSetup } from '../testbed/testbed.js';
-import { factsOfConfig, firstSeqOf, isQueue, originsOf, refusingLimits } from './config.js';
+import {
+  factsOfConfig,
+  firstSeqOf,
+  isInMemory,
+  isQueue,
+  originsOf,
+  refusingLimits,
+} from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
 import { miscounting } from './accounting.js';
 import { Backlog, keepsBacklog } from './backlog.js';
@@ -36,7 +43,14 @@ import { untestedInOutages } from './outages.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
-import { ACCOUNTING, BACKLOG, SKIPPABLE, TAIL_ORDER, UNREACHED_LIMITS } from './untested.js';
+import {
+  ACCOUNTING,
+  BACKLOG,
+  LATER_FILES,
+  SKIPPABLE,
+  TAIL_ORDER,
+  UNREACHED_LIMITS,
+} from './untested.js';
 import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
@@ -200,6 +214,13 @@ export class Runner {
     this.faults = schedule.outcomes;
     await this.#publishThrough(schedule, [...streams.values()], entrances);
     blocks.end();
+    // A reading can come from a server's cache.
+    for (const { name, config, untested } of streams.values())
+      if (
+        !isInMemory(config) &&
+        !monitor.holdersOf(name).some((each) => disturbances.hasRestartedAgain(each))
+      )
+        untested.push(LATER_FILES);
     refuseIfEnded(signal);
     pushAll(this.reasons, missesOf(plan, this.faults));
     this.#options.onPhase?.('checking');

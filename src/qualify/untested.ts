@@ -56,6 +56,7 @@ export const WHEN_FULL = 'the refusals';
 const REPEATED = 'redeliveries';
 export const SEVERAL_BLOCKS = 'several storage blocks';
 export const CHANGED_BLOCKS = 'changes to the full blocks';
+export const LATER_FILES = 'the files written after a restart';
 export const LIFTED = 'the later checks within the limits';
 export const DEPARTED = 'the content of former replicas';
 export const EMPTIED = 'the counts and the gets';
@@ -108,6 +109,7 @@ const IMPLIED_BY = new Map([
   [DEPOSING, ['freeze', 'partition']],
   [OUTAGES.none, ['kill', 'stop', 'lame duck', 'wipe', 'freeze']],
   [OUTAGES.leader, [OUTAGES.none]],
+  [LATER_FILES, ['kill', 'stop', 'lame duck', 'killAll', 'wipe', 'upgrade', 'truncate']],
   [EMPTY_RESTART, [DRAINING]],
   [OPEN_AT_FAULTS, [BACKLOG]],
 ]);
@@ -153,6 +155,7 @@ const REMARKS = new Map([
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [OUTAGES.none, ' (add a kill without restartAfter)'],
   [SEVERAL_BLOCKS, ' (set fillBlocks)'],
+  [LATER_FILES, ' (restart a server twice)'],
   [CHANGED_BLOCKS, ' (a limit, compression, a removal or a failed publish has prevented some)'],
   [
     OUTAGES.scaling,

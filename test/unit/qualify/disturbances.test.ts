@@ -108,3 +108,16 @@ it('the last release is that of the fault that ended last', () => {
   disturbances.release('partition', 5_000);
   expect(disturbances.lastReleaseMs).toBe(5_000);
 });
+
+it.each<[server: string, exitMs: number, isWiped: boolean, isTested: boolean]>([
+  ['n1', 4_000, false, true],
+  ['n1', 3_999, false, false],
+  ['n1', 4_000, true, false],
+  ['n2', 4_000, false, false],
+])('n1 is back at 2 s, and %s ends at %i ms; wiped: %s', (server, exitMs, isWiped, isTested) => {
+  const disturbances = new Disturbances();
+  disturbances.exit('n1', 1_000);
+  disturbances.restart('n1', 2_000);
+  disturbances.exit(server, exitMs, { isWiped });
+  expect(['n1', 'n2'].some((each) => disturbances.hasRestartedAgain(each))).toBe(isTested);
+});
