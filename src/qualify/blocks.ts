@@ -3,7 +3,7 @@ import { minOf } from '../base/collections.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
 import { ACCOUNT, type Testbed } from '../testbed/testbed.js';
 import { fullBlocksOf } from '../testbed/truncation.js';
-import { isInMemory } from './config.js';
+import { isInMemory, isQueue } from './config.js';
 import type { TestedStream } from './stream.js';
 import { SEVERAL_BLOCKS } from './untested.js';
 
@@ -17,7 +17,7 @@ export class Blocks {
   constructor(bed: Testbed, monitor: ClusterMonitor, streams: readonly TestedStream[]) {
     this.#bed = bed;
     this.#monitor = monitor;
-    this.#streams = streams.filter(({ config }) => !isInMemory(config));
+    this.#streams = streams.filter(({ config }) => !isInMemory(config) && !isQueue(config));
   }
 
   /** Those of the server that has the fewest. */

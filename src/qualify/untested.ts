@@ -55,6 +55,7 @@ const EARLY_LOSS = 'early losses and extra messages';
 export const WHEN_FULL = 'the refusals';
 const REPEATED = 'redeliveries';
 export const SEVERAL_BLOCKS = 'several storage blocks';
+const BLOCKS_OF_A_QUEUE = 'a backlog of several storage blocks';
 export const CHANGED_BLOCKS = 'changes to the full blocks';
 export const LATER_FILES = 'the files written after a restart';
 export const LIFTED = 'the later checks within the limits';
@@ -149,12 +150,13 @@ const REMARKS = new Map([
   [EMPTY_RESTART, ' (an even seed empties it for its first kill and stop)'],
   [OPEN_AT_FAULTS, ' (with an odd seed the workers keep one, if the limits allow it)'],
   [DEPTHS.deep, ' (an even seed has them)'],
-  [DEPTHS.spared, ' (an odd seed keeps the load)'],
+  [DEPTHS.spared, ' (they were not read; an odd seed purges only a few)'],
   [UNUPDATED, ' (an odd seed updates them first)'],
   [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],
   [OUTAGES.none, ' (add a kill without restartAfter)'],
   [SEVERAL_BLOCKS, ' (set fillBlocks)'],
+  [FOLLOWERS_CONTENT, ' (those of a queue or an empty stream cannot be read)'],
   [LATER_FILES, ' (restart a server twice)'],
   [CHANGED_BLOCKS, ' (a limit, compression, a removal or a failed publish has prevented some)'],
   [
@@ -309,7 +311,9 @@ export function untestedOf(
       hasRemoved &&
         (hasSources(config) || configs.some((each) => isSet(each['subject_delete_marker_ttl']))) &&
         EARLY_LOSS,
-      !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && SEVERAL_BLOCKS,
+      !isInMemory(config) &&
+        (summary.blocks[name] ?? 0) < 2 &&
+        (isQueue(config) ? BLOCKS_OF_A_QUEUE : SEVERAL_BLOCKS),
       ...featuresOf(stream),
     ];
     return [name, [...new Set(topics)].filter((topic) => topic !== false)];

@@ -134,8 +134,10 @@ function streamLines({ name, traits, verdict, symptom, reasons }: StreamResult):
 }
 
 function consumerLines({ name: stream, consumers }: StreamResult): string[] {
-  return consumers.map(({ name, delivered, redelivered }) => {
-    return `${name} of ${stream}: ${grouped(delivered)} delivered, ${grouped(redelivered)} again`;
+  return consumers.map(({ name, delivered, redelivered, repeated }) => {
+    const late =
+      repeated === 0 ? '' : `; ${grouped(repeated)} came again after a confirmed acknowledgement`;
+    return `${name} of ${stream}: ${grouped(delivered)} delivered, ${grouped(redelivered)} again${late}`;
   });
 }
 

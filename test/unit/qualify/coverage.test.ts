@@ -152,6 +152,13 @@ describe('not tested', () => {
     ]);
   });
 
+  it('give no advice that a queue cannot follow', () => {
+    const queue = { config: { name: 'Q', retention: 'workqueue' } };
+    const texts = untestedTexts(untested([queue], [])).join();
+    expect(texts).toContain('a backlog of several storage blocks');
+    expect(texts).not.toContain('fillBlocks');
+  });
+
   it('are listed for each stream, also for one that a text only counts', () => {
     const others = ['C', 'D', 'E', 'F'].map((name) => ({ config: { name } }));
     const own = notTestedOf(untested([A, ...others], [[{ freeze: 'r3' }, 'A']]));

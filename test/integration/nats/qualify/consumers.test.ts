@@ -36,6 +36,10 @@ onServers('consumers of a scenario', () => {
       faults: [{ status: 'installed' }],
     });
     expect(consumers.map(({ delivered }) => delivered)).toEqual([acknowledged, acknowledged]);
+    const repeated = { ...summary.streams[0]!, consumers: [{ ...consumers[0]!, repeated: 7 }] };
+    expect(renderStreamsRun({ ...summary, streams: [repeated] }, SHOWN)).toMatch(
+      /books of S: .* again; 7 came again after a confirmed acknowledgement\n/,
+    );
     const leadersOf = (name: string): Set<string> =>
       new Set(
         events.flatMap(({ body }) =>
