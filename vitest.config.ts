@@ -1,5 +1,5 @@
 /**
- * The folder of a test decides when it runs. `npm test` runs the first two, in about a minute on
+ * The folder of a test decides when it runs. `npm test` runs the first two, in under two minutes on
  * two cores. `npm run test:all` and CI run them all.
  *
  *     test/unit                 mirrors src; needs no server and about a second a file

@@ -1,4 +1,5 @@
 /** Changes the pace of the load at two faults, where an even one would hide a bug. */
+import { pushAll } from '../base/collections.js';
 import { settlesWithin } from '../io/waits.js';
 import { isInMemory, replicasOf, writesLate } from './config.js';
 import { SIZE_MIN } from './ledger.js';
@@ -50,7 +51,7 @@ export class Pacing implements AsyncDisposable {
       for (let left = BURST.messages; left > 0 && performance.now() < untilMs; left--)
         await publisher.publish(publisher.nextSubject(), SIZE_MIN);
     });
-    this.#sent.push(...bursts);
+    pushAll(this.#sent, bursts);
     await settlesWithin(BURST.withinMs, Promise.all(bursts));
   }
 
