@@ -1,4 +1,4 @@
-/** What a tested consumer has to show after the faults, with messages that are published for that purpose. */
+/** Probes a consumer after the faults: a waiting pull, its limits, naks, and an open message at an update. */
 import { maxOf, minOf } from '../../base/collections.js';
 import { grouped } from '../../base/text.js';
 import { passes, poll } from '../../io/waits.js';
