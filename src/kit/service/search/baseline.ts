@@ -88,8 +88,8 @@ export interface Baseline {
   readonly isOpaque: boolean;
   /** Whether there were more steps than lockstep keeps. */
   readonly isCut: boolean;
-  /** Whether lockstep sent a request of the test again, because its reply was late. */
-  readonly hasRepeats?: boolean;
+  /** How often lockstep sent a request of the test again, because its reply was late. */
+  readonly lateReplies?: number;
 }
 
 /** As an API in front of an outbox does, which needs no connection to NATS. */
@@ -192,6 +192,6 @@ export async function observeBaseline(
     streams,
     slowestHandlerMs: maxOf([0, ...handlersMs]),
     isCut: steps.length >= STEPS_MAX,
-    hasRepeats: traffic.lateReplies > 0,
+    lateReplies: traffic.lateReplies,
   };
 }

@@ -93,6 +93,7 @@ export const SEARCH_OPTIONS = [
 const CONCURRENCY_MAX = 16;
 /** A further trial can call for more. The longest such chain is that of the repeats after a reset. */
 const FURTHER_LEVELS = 4;
+const OBSERVATIONS_MAX = 5;
 const REPEATS_WITHIN_MS = 20_000;
 const REPEATED_TRIAL_MAX_MS = 60_000;
 
@@ -321,15 +322,19 @@ export class Search {
 
 /**
  * A trial without a fault. A request that lockstep has sent again looks like a duplicate of the test, and gets
- * points as one. Those meet nothing if a busy machine caused it, so a second trial shows whether it recurs.
+ * points as one. Those meet nothing if a busy machine caused it, so the trial with the fewest counts.
  */
 async function observe(servers: SharedServers, setup: TrialSetup, role: string): Promise<TrialRun> {
-  const first = await runTrial(servers, setup, null);
-  setup.progress.ended(first, role);
-  if (first.baseline?.hasRepeats !== true) return first;
-  const second = await runTrial(servers, setup, null);
-  setup.progress.ended(second, `${role}, again because a reply was late`);
-  return second;
+  // A trial that has failed has no baseline, and ends the search.
+  const lateIn = ({ baseline }: TrialRun): number => baseline?.lateReplies ?? 0;
+  let best = await runTrial(servers, setup, null);
+  setup.progress.ended(best, role);
+  for (let count = 1; count < OBSERVATIONS_MAX && lateIn(best) > 0; count++) {
+    const run = await runTrial(servers, setup, null);
+    setup.progress.ended(run, `${role}, again because a reply was late`);
+    if (lateIn(run) <= lateIn(best)) best = run;
+  }
+  return best;
 }
 
 /** Errors: usage. */

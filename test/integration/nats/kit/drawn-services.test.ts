@@ -6,8 +6,8 @@ import { drawService } from '../../../tools/drawn-services/draw.js';
 import { searchService } from '../../../tools/drawn-services/search.js';
 import { isRight } from '../../../tools/drawn-services/verdict.js';
 
-/** The search of a correct service takes four minutes on a quiet machine, and each trial has a limit of its own. */
-const LIMIT_MS = 20 * 60_000;
+/** The search of a correct service takes seven minutes on a quiet machine, and each trial has a limit of its own. */
+const LIMIT_MS = 30 * 60_000;
 
 const searches = new Searches();
 afterAll(() => searches[Symbol.dispose]());

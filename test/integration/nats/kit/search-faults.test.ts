@@ -620,7 +620,7 @@ onServers('the faults of the search', () => {
       expect(lines.join('\n')).toContain('await nats.settled() before the checks');
     });
 
-    it('a request that lockstep repeats in only the first trial gets no points as a duplicate', async ({
+    it('a request that lockstep repeats in only the first two trials gets no points as a duplicate', async ({
       expect,
     }) => {
       let count = 0;
@@ -630,7 +630,7 @@ onServers('the faults of the search', () => {
         const service = await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
         const { traffic } = nats.parts;
         for (const id of IDS) await nats.request('ask', id, { timeout: '10s' });
-        if (++count === 1) {
+        if (++count <= 2) {
           await service.freeze();
           const reply = nats.request('ask', 'e');
           await expect.poll(() => inputsIn(traffic.steps).length).toBeGreaterThan(IDS.length + 1);
