@@ -26,7 +26,9 @@ export const PARAMETERS = {
   restartAfter: duration.describe(
     'restarts the replica from its journal this long after the crash; default: it stays down',
   ),
-  lameDuck: z.boolean().describe('the server hands over its leaderships and clients first'),
+  lameDuck: z
+    .boolean('true or false; write stop: leader, lameDuck: true')
+    .describe('the server hands over its leaderships and clients first'),
   systemDelay: duration.describe(
     'on real servers, the routes of the system account resume this much later than the others',
   ),

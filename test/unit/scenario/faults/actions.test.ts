@@ -159,6 +159,10 @@ describe('actions: refused', () => {
       '.partition: 5 is not isolate:…, minority:…, ring, bridge, spurs, sides such as r1+r2/r3, ' +
         'or all',
     ],
+    [
+      { lameDuck: 'leader' },
+      '.lameDuck: "leader" is not true or false; write stop: leader, lameDuck: true',
+    ],
     [{ link: 'all' }, ': link needs latency, loss, duplicate or reorder'],
     [{ link: 'all', loss: 0 }, ': link needs latency, loss, duplicate or reorder'],
     [{ link: 'all', loss: 1.1 }, '.loss: 1.1 is not a probability from 0 to 1'],
