@@ -8,7 +8,8 @@ import { HEADER_LENGTH_BYTES } from './limits.js';
 export const SIZE_MIN = 16;
 /** Room for a header as well. */
 export const HEADER_FROM_SIZE = 64;
-export const ID_HEADER = 'Lockstep-Id';
+/** Names are case-sensitive, and this one changes under each usual way to normalise them. */
+export const ID_HEADER = 'lockstep-ID';
 export const TTL_HEADER = 'Nats-TTL';
 /** A server raises a time to live to that of its delete markers. Upstream: stream.go, JSMessageTTL. */
 const LONGER_TTL_BYTES = 10;
@@ -91,7 +92,12 @@ export function foundInDelivery({ seq, timestamp, subject, data, headers }: Rece
 /** Every second message has a header, if there is room for it. So has each one of a workload. */
 export function idHeaderOf({ id, size, headerBytes }: Published): Record<string, string> {
   const hasOne = headerBytes !== undefined || (size >= HEADER_FROM_SIZE && id % 2 === 1);
-  return hasOne ? { [ID_HEADER]: String(id) } : {};
+  return hasOne ? { [ID_HEADER]: idValueOf(id) } : {};
+}
+
+/** With both cases, and the signs at which a careless parser splits a value. */
+function idValueOf(id: number): string {
+  return `a:B, ${id}`;
 }
 
 /** The `headerBytes` of a workload's message with these headers. */
@@ -99,7 +105,7 @@ export function headerBytesOf(
   { id }: Published,
   headers: Readonly<Record<string, string>>,
 ): number {
-  const all = Object.entries({ ...headers, [ID_HEADER]: String(id) });
+  const all = Object.entries({ ...headers, [ID_HEADER]: idValueOf(id) });
   return encodedSizeOf(all) + HEADER_LENGTH_BYTES + (TTL_HEADER in headers ? LONGER_TTL_BYTES : 0);
 }
 

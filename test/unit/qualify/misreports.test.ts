@@ -70,7 +70,7 @@ it.each<[string, boolean, [ms: number, header: string | null][], string[]]>([
       timestamp,
       subject: 'a',
       payload: Buffer.alloc(0),
-      headers: value === null ? [] : [[ID_HEADER, value]],
+      headers: value === null ? [] : [[ID_HEADER, `a:B, ${value}`]],
     });
   }
   expect(alterations.obstacles.flatMap((each) => each.parts)).toEqual(parts);
@@ -85,7 +85,7 @@ it.each([true, false])(
       seq: 2,
       subject: 'a',
       payload: Buffer.alloc(0),
-      headers: [[ID_HEADER, '1'] as const],
+      headers: Object.entries(idHeaderOf(message)),
     };
     for (const each of isFirst ? [mirror, origin] : [origin, mirror])
       each.note(message, { ...found, timestamp: 5_005n * NS_PER_MS + (each === mirror ? 1n : 0n) });
@@ -102,7 +102,7 @@ it.each<[Record<string, string>, Record<string, string>, number]>([
   [{ 'Nats-Expected-Last-Subject-Sequence': '1' }, { 'Nats-Stream-Source': 'S 1' }, 0],
 ])('the headers %j come back as %j: %i changed', (sent, given, length) => {
   const alterations = new Alterations(true, { overMs: 0 });
-  const headers = Object.entries({ ...given, [ID_HEADER]: '1' });
+  const headers = Object.entries({ ...given, ...idHeaderOf(acknowledged()) });
   const found = {
     seq: 2,
     timestamp: 5_005n * NS_PER_MS,
@@ -170,6 +170,21 @@ it.each<[string, { sentMs?: number; seq?: number; holdMs?: number; isBatch?: boo
   ledger.acknowledge(ledger.add('a', 16, sentMs), seq);
   const late = storedLate(ledger.messages, new Map([[unanswered, 2]]), disturbances);
   expect(late.map(({ amount }) => amount)).toEqual(amounts);
+});
+
+it.each<[string, (name: string, value: string) => [string, string]]>([
+  ['its name in lower case', (name, value) => [name.toLowerCase(), value]],
+  ['its name as in HTTP', (_, value) => ['Lockstep-Id', value]],
+  ['its value in lower case', (name, value) => [name, value.toLowerCase()]],
+  ['its value up to a colon', (name, value) => [name, value.split(':')[0]!]],
+  ['its value up to a comma', (name, value) => [name, value.split(',')[0]!]],
+  ['its value without blanks', (name, value) => [name, value.replaceAll(' ', '')]],
+])('a header with %s has changed', (_, change) => {
+  const [alterations, message] = [new Alterations(true, { overMs: 0 }), acknowledged()];
+  const headers = Object.entries(idHeaderOf(message)).map((pair) => change(...pair));
+  const timestamp = 5_005n * NS_PER_MS;
+  alterations.note(message, { seq: 2, timestamp, subject: 'a', payload: Buffer.alloc(0), headers });
+  expect(alterations.obstacles).toMatchObject([{ parts: ['headers'] }]);
 });
 
 it('a header takes its bytes from the size of a message', () => {
