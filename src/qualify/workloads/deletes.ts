@@ -148,7 +148,7 @@ class Deletes implements Client {
     const subject = ownSubject(configs()[0]!, `reused-${this.#subjectPurges}`)!;
     const { seq } = (await publisher.send(subject, {})).message;
     if (seq === null) return false;
-    await this.#removals.purge(seq + 1, subject, { filter: subject });
+    await this.#removals.purgeBy({ filter: subject }, seq + 1, [subject]);
     await publisher.send(subject, {});
     return true;
   }

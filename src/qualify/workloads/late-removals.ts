@@ -2,7 +2,7 @@
  * After the faults, every kind of delete and purge that a stream allows has to succeed. None of them
  * may hide how an earlier one went.
  */
-import { groupBy } from '../../base/collections.js';
+import { groupBy, minOf } from '../../base/collections.js';
 import { matches } from '../../verify/selection.js';
 import { limitOf, patternsOf, type StreamConfig } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
@@ -17,9 +17,15 @@ const PURGED_AT_END = 2;
 /** A message counts as old if it was sent this long before the end of the faults. */
 const OLD_MS = 5_000;
 
-/** The purges without a sequence: of a whole subject, of all but its last message, and of the subjects below it. */
-const FORMS = ['whole', 'keep', 'wildcard'] as const;
+/** The purges without a sequence: of a whole subject, of all but its last messages, and of the subjects below it. */
+const FORMS = ['whole', 'keep', '*', '>'] as const;
 type Form = (typeof FORMS)[number];
+
+/** What lies below the subject of such a purge. A wildcard has to take several, and no others. */
+const BELOW = ['x', 'y', 'y.z'];
+/** For `keep`: the messages that stay are more than one, and not as many as those that go. */
+const KEPT = 2;
+const WITH_KEPT = [5, 3];
 
 /** What a pass names, unless one after the faults had a message to remove, and one to keep at its bound. */
 const PURGES = { all: 'purges of all subjects', subject: 'purges of one subject' } as const;
@@ -126,23 +132,24 @@ export class LateRemovals {
     if (!this.#removals.hasOwnSubjects) return;
     const token = `whole-${++this.#subjects}`;
     const subject = ownSubject(configs()[0]!, token)!;
-    const below = `${subject}.x`;
-    const takesBelow = patternsOf(configs()[0]!).some((pattern) => matches(pattern, below));
-    if (form === 'wildcard' && !takesBelow) return;
+    const below = BELOW.map((end) => `${subject}.${end}`).filter((each) =>
+      patternsOf(configs()[0]!).some((pattern) => matches(pattern, each)),
+    );
+    const filter = form === 'whole' || form === 'keep' ? subject : `${subject}.${form}`;
+    const purged = [subject, ...below].filter((each) => matches(filter, each));
+    if (purged.length === 0) return;
+    const room = minOf(configs().map((config) => limitOf(config, 'max_msgs_per_subject')));
+    const length = (form === 'keep' && WITH_KEPT.find((count) => count <= room)) || 2;
+    const keep = form === 'keep' ? Math.min(KEPT, length - 1) : 0;
     const longer = ownSubject(configs()[0]!, `${token}x`)!;
     const seqs: number[] = [];
-    for (const each of [...(takesBelow ? [below] : []), subject, subject, longer]) {
+    for (const each of [...below, ...Array<string>(length).fill(subject), longer]) {
       const { seq } = await publisher.publish(each, SIZE_MIN);
       if (seq === null) return;
       seqs.push(seq);
     }
-    const last = seqs.at(-2)!;
-    const purges = {
-      whole: () => this.#removals.purge(last + 1, subject, { filter: subject }),
-      keep: () => this.#removals.purge(last, subject, { filter: subject, keep: 1 }),
-      wildcard: () => this.#removals.purge(last, below, { filter: `${subject}.>` }),
-    };
-    await this.#untilAnswered(purges[form]);
+    const request = { filter, ...(keep > 0 && { keep }) };
+    await this.#untilAnswered(() => this.#removals.purgeBy(request, seqs.at(-1 - keep)!, purged));
     this.#dueForms.delete(form);
   }
 

@@ -13,10 +13,10 @@ import { hasLimits, revivedIn, withoutOwnSubjects } from './rules.js';
 import type { Context, Seen } from './workload.js';
 
 interface Removal {
-  /** The sequences from `first` to `last`, of one subject or of all. */
+  /** The sequences from `first` to `last`, of some subjects or of all. */
   readonly first: number;
   readonly last: number;
-  readonly subject: string | null;
+  readonly subjects: readonly (string | null)[] | null;
   readonly sentMs: number;
   /** The request had no sequence, so it takes later messages too if a server gets it late. */
   readonly isOpenEnded?: boolean;
@@ -57,8 +57,8 @@ export class Removals {
 
   /** A server that was frozen or cut off can get a request after another has answered it. */
   #mayTakeLate(removal: Removal, message: Published): boolean {
-    const { isOpenEnded, subject, sentMs, confirmedMs = sentMs } = removal;
-    if (isOpenEnded !== true || this.#context.subjectOf(message) !== subject) return false;
+    const { isOpenEnded, subjects, sentMs, confirmedMs = sentMs } = removal;
+    if (isOpenEnded !== true || !subjects!.includes(this.#context.subjectOf(message))) return false;
     const { overMs, isHeld } = this.#context.disturbances;
     const isInFaults = overMs === 0 || sentMs < overMs;
     return isInFaults && isHeld(sentMs, confirmedMs + CLOCK_SLACK_MS);
@@ -124,15 +124,17 @@ export class Removals {
     );
   }
 
-  #covers({ first, last, subject }: Removal, seq: number, message: Published | null): boolean {
+  #covers({ first, last, subjects }: Removal, seq: number, message: Published | null): boolean {
     if (seq < first || seq > last) return false;
-    return subject === null || message === null || this.#context.subjectOf(message) === subject;
+    return (
+      subjects === null || message === null || subjects.includes(this.#context.subjectOf(message))
+    );
   }
 
   async delete(message: Published, erases: boolean): Promise<boolean> {
     const { admin, stream, disturbances } = this.#context;
     const seq = message.seq!;
-    const removal = this.#note({ first: seq, last: seq, subject: null });
+    const removal = this.#note({ first: seq, last: seq, subjects: null });
     if (await admin.deleteMessage(stream, seq, erases)) this.#confirm(removal);
     // "Not found" removes nothing, unless a fault has made the servers apply the request twice.
     else if (!disturbances.mayRepeat(removal.sentMs, Date.now())) {
@@ -142,20 +144,30 @@ export class Removals {
     return removal.confirmedMs !== undefined;
   }
 
-  async purge(
+  /** Removes the messages below a sequence, of one subject or of all. */
+  purge(seq: number, subject: string | null): Promise<void> {
+    return subject === null
+      ? this.#purge({ seq }, seq, null)
+      : this.#purge({ seq, filter: subject }, seq, [subject]);
+  }
+
+  /** A request without a sequence, which has to remove the messages of `subjects` below `seq`. */
+  purgeBy(
+    request: { readonly filter: string; readonly keep?: number },
     seq: number,
-    subject: string | null,
-    request: Parameters<Context['admin']['purge']>[1] = subject === null
-      ? { seq }
-      : { seq, filter: subject },
+    subjects: readonly string[],
+  ): Promise<void> {
+    return this.#purge(request, seq, subjects);
+  }
+
+  async #purge(
+    request: Parameters<Context['admin']['purge']>[1],
+    seq: number,
+    subjects: Removal['subjects'],
   ): Promise<void> {
     const { admin, stream } = this.#context;
-    const removal = this.#note({
-      first: 1,
-      last: seq - 1,
-      subject,
-      isOpenEnded: !('seq' in request),
-    });
+    const isOpenEnded = !('seq' in request);
+    const removal = this.#note({ first: 1, last: seq - 1, subjects, isOpenEnded });
     try {
       await admin.purge(stream, request);
     } catch (error) {
@@ -165,7 +177,7 @@ export class Removals {
     this.#confirm(removal);
   }
 
-  #note(what: Pick<Removal, 'first' | 'last' | 'subject' | 'isOpenEnded'>): Removal {
+  #note(what: Pick<Removal, 'first' | 'last' | 'subjects' | 'isOpenEnded'>): Removal {
     this.#all.push({ ...what, sentMs: Date.now() });
     return this.#all.at(-1)!;
   }

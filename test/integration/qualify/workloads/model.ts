@@ -212,10 +212,19 @@ export class Model {
     _: string,
     { seq: below = Infinity, filter, keep = 0 }: { seq?: number; filter?: string; keep?: number },
   ): Promise<void> {
+    let pattern = filter ?? '>';
+    if (pattern.endsWith('.>') && this.#has('purges one token for a >'))
+      pattern = pattern.replace('>', '*');
+    if (pattern.endsWith('.*') && this.#has('purges all tokens for a *'))
+      pattern = pattern.replace('*', '>');
+    if (/\.[*>]$/.test(pattern) && this.#has('purges the first subject of a wildcard'))
+      pattern =
+        [...this.messages.values()].find(({ subject }) => matches(filter!, subject))?.subject ??
+        pattern;
     const selects = (subject: string): boolean =>
       this.#has('purges a wildcard literally')
         ? subject === (filter ?? subject)
-        : matches(filter ?? '>', subject) ||
+        : matches(pattern, subject) ||
           (this.#has('purges the subject before a wildcard') && filter === `${subject}.>`);
     if (below === Infinity) this.#purgedWhole.add(filter);
     const all = [...this.messages.values()];
@@ -224,6 +233,8 @@ export class Model {
     if (keep > 0 && !this.#has('purges what it has to keep')) {
       const counted = this.#has('keeps the last of all subjects') ? all : selected;
       below = counted.at(-keep - Number(this.#has('keeps one too many')))?.seq ?? 0;
+      if (this.#has('purges as many as it has to keep')) below = selected[keep]?.seq ?? Infinity;
+      if (this.#has('keeps only one')) below = selected.at(-1)?.seq ?? 0;
     }
     if (this.#has('refuses purges') || (length > 1 && this.#has('purges one message at most')))
       return Promise.reject(new LockstepError('timeout', REFUSAL));
