@@ -75,6 +75,10 @@ export class ConsumerChecks {
       ...this.#worker.deliveries.audit(this.#settings.title, excuses, seen),
       ...this.#worker.redeliveryLimits.obstacles(this.#settings.title),
       ...this.#worker.pendingLimit.obstacles(this.#settings.title, this.#worker.excessInLoad),
+      ...proven('lost', 'open messages', [...this.#worker.lostWhileOpen], (seq, amount) => {
+        const what = `${counted(amount, 'message')} that the worker of ${this.#settings.title} had left open`;
+        return `it has removed ${what}, the first is ${grouped(seq)}`;
+      }),
     ];
     return wrong.map((each) => ({ ...each, consumer: this.#settings.plan.name }));
   }

@@ -15,6 +15,8 @@ import type { Context } from './workload.js';
 
 /** A longer wait is an incident. */
 const FOR_A_REDELIVERY = { withinMs: 3_000 + WAIT_NS_MAX / 1e6, everyMs: 20 };
+/** It can answer a get before it has stored all that is committed. */
+const FOR_A_NEW_LEADER_MS = 5_000;
 
 export class ConsumerProbes {
   /** What the latest probes of a waiting pull have covered. */
@@ -115,13 +117,12 @@ export class ConsumerProbes {
 
   /** Brings it to its limits, and leaves many messages open. The next audit reports the result. */
   async reachLimits(signal: AbortSignal): Promise<void> {
-    const { publisher, mayLackMessages } = this.#context;
+    const { publisher } = this.#context;
     const subjects = subjectsFor(this.#context, this.#settings.selects);
     if (subjects.length === 0) return;
     const publish = (nth = 0): Promise<Published> =>
       publisher.publish(subjects[nth % subjects.length]!, SIZE_MIN);
-    const isStored = async ({ seq }: Published): Promise<boolean> =>
-      seq !== null && (!mayLackMessages() || (await this.#isHeld(seq)));
+    const isStored = (message: Published): Promise<boolean> => this.#isStored(message);
     const due = this.#worker.dueMistakes.splice(0);
     await passes(Math.max(0, this.#worker.ignoredUntilMs - Date.now()), signal);
     const {
@@ -154,6 +155,33 @@ export class ConsumerProbes {
       return this.#context.publisher.publish(subject, SIZE_MIN);
     });
     this.#worker.dueMistakes = due;
+  }
+
+  /** The worker acknowledges each message of a probe in the end, which would excuse its loss from a queue. */
+  async #isStored(message: Published): Promise<boolean> {
+    const { admin, stream, mayLackMessages } = this.#context;
+    const { seq } = message;
+    if (seq === null) return false;
+    if (!mayLackMessages()) return true;
+    const { lostWhileOpen } = this.#worker;
+    let isHeld: boolean | null = null;
+    const isExplained = async (): Promise<boolean> => {
+      isHeld = await admin.messageAt(stream, seq).then(Boolean, () => null);
+      return isHeld !== false || !this.#hasToStay(message);
+    };
+    const withinMs = lostWhileOpen.size > 0 ? 0 : FOR_A_NEW_LEADER_MS;
+    if (!(await poll({ withinMs, everyMs: 250 }, isExplained))) lostWhileOpen.add(seq);
+    return isHeld === true;
+  }
+
+  #hasToStay(message: Published): boolean {
+    const { configs, releasedMs, mayHaveReachedLimits } = this.#context;
+    return (
+      originsOf(configs()[0]!).length === 0 &&
+      this.#worker.isOwed(message) &&
+      releasedMs(message.seq!, message) === Infinity &&
+      !mayHaveReachedLimits()
+    );
   }
 
   /** Whether its stream gives the message of this sequence now. */

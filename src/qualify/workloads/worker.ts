@@ -43,6 +43,8 @@ export class Worker {
   dueMistakes = [...MISTAKES];
   /** The message that it has ignored last. */
   leftOpen: Published | null = null;
+  /** The sequences that its stream was found to lack before anything could remove them. */
+  readonly lostWhileOpen = new Set<number>();
   /** Null: it has not begun, or its consumer takes no such pull. */
   longPull: LongPull | null = null;
   /** The messages that it has refused last time. */

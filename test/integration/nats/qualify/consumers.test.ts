@@ -304,6 +304,21 @@ onServers('consumers of a scenario', () => {
       expect(streams[0]!.symptoms).toMatchObject([{ symptom: 'undelivered', amount: 800 }]);
     });
 
+    it('a queue that drops the messages which are left open has lost them', async () => {
+      const { take } = Worker.prototype;
+      using reach = vi.spyOn(PendingLimit.prototype, 'reach');
+      using _take = vi.spyOn(Worker.prototype, 'take').mockImplementation(function (
+        this: Worker,
+        delivery,
+      ) {
+        take.call(this, delivery);
+        if (reach.mock.settledResults.at(-1)?.type === 'incomplete') void delivery!.ack();
+      });
+      const { streams } = await runWith({ max_ack_pending: 20 }, { retention: 'interest' });
+      expect(streams[0]!.verdict).toBe('violated');
+      expect(streams[0]!.reasons.join()).toMatch(/removed \d+ messages that .* had left open/);
+    });
+
     it.each([
       ['max_deliver', 'exceeded', 20, 21],
       ['max_deliver', 'skipped', 20, 19],
