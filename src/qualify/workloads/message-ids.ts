@@ -27,7 +27,7 @@ const OLDEST_EVERY = 10;
 const AT_A_FAULT = { ids: 10, withinMs: 1_000 };
 /** After the faults, this many ids from the whole window are repeated. */
 const PROBED_IDS = 100;
-/** Each step then repeats this many from before the window. */
+/** Each step then repeats this many others from before the window. */
 const EXPIRED_IDS = 5;
 
 /** A server that refuses a message has forgotten its id by then. */
@@ -78,6 +78,8 @@ class MessageIds implements Client {
   readonly #inProcess = new Set<Published>();
   /** The ids of which that cannot have been true. */
   readonly #usedUp = new Set<Id>();
+  /** The ids that have been repeated after their window. */
+  readonly #renewed = new Set<Id>();
   #unanswered: Id | null = null;
   #turns = 0;
   #hasFailedAtOnce = false;
@@ -180,12 +182,14 @@ class MessageIds implements Client {
     if (this.#context.disturbances.areOn) return await this.#send(this.#unanswered ?? this.#next());
     // After the faults, an open id, old ones, a new one and its repetition have to succeed.
     const unproved = (this.#unproved ??= new Set(spread(this.#known(), PROBED_IDS)));
-    const old = new Set([...unproved, ...this.#known().slice(0, 1), ...this.#forgotten()]);
+    const forgotten = this.#forgotten();
+    const old = new Set([...unproved, ...this.#known().slice(0, 1), ...forgotten]);
     const fresh = this.#add();
     for (const id of [this.#unanswered ?? [], [...old], fresh, fresh].flat()) {
       const failure = await this.#send(id);
       if (failure !== null) return failure;
       unproved.delete(id);
+      if (forgotten.includes(id)) this.#renewed.add(id);
     }
     return (await this.#sendTwiceAtOnce(this.#add())) ?? (await this.#sendAfterConflict(fresh));
   }
@@ -235,7 +239,9 @@ class MessageIds implements Client {
   /** Some ids that it should have forgotten, with the latest one. */
   #forgotten(): Id[] {
     const dueMs = Date.now() - this.#lifeMs;
-    const expired = this.#ids.filter((id) => (storedMsOf(id) ?? Infinity) < dueMs);
+    const expired = this.#ids.filter(
+      (id) => (storedMsOf(id) ?? Infinity) < dueMs && !this.#renewed.has(id),
+    );
     return spread(expired, EXPIRED_IDS);
   }
 

@@ -337,6 +337,11 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     'lost',
     { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 3_000 },
   ],
+  [
+    'keeps its second id for ever',
+    'lost',
+    { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 3_000, series: 3 },
+  ],
   ['jumps over a message', 'undelivered', { consumers: [PUSH] }],
   ['repeats nothing new after the faults', 'undelivered', { consumers: [PULL] }],
   [

@@ -431,7 +431,9 @@ export class Model {
     if (!this.isLossy && id === 'id-0' && this.#has('forgets its oldest id')) return false;
     if (!this.isLossy && id === 'id-3' && this.#has('forgets an old id')) return false;
     const windowMs = numberOf(this.#config['duplicate_window']) / 1e6 || 120_000;
-    const isKept = (): boolean => id === 'id-0' && this.#has('keeps its first id for ever');
+    const isKept = (): boolean =>
+      (id === 'id-0' && this.#has('keeps its first id for ever')) ||
+      (id === 'id-1' && this.#has('keeps its second id for ever'));
     return Date.now() < known.atMs + windowMs || isKept() || this.#has('keeps ids for ever');
   }
 
