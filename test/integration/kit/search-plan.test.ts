@@ -1253,6 +1253,26 @@ it.each([
   },
 );
 
+describe('a backlog', () => {
+  /** Five come singly, and then four at once. */
+  const phased = Array.from({ length: 9 }, (_, at) => {
+    const receivedMs = at < 5 ? 100 * at : 500 + at;
+    return { subject: 'in.paid', receivedMs, ackedMs: at < 5 ? receivedMs + 20 : 425 + 20 * at };
+  });
+
+  it.each(['sigterm', 'disconnect'] as const)('that forms late in the test meets %s', (fault) => {
+    const unheld = pointsOf(baselineOf(phased), fault).filter(({ hold }) => hold === 0);
+    expect(unheld.map(({ nth }) => nth)).toContain(6);
+  });
+
+  it('of messages that another service has passed on meets SIGTERM', () => {
+    const messages = work([20, 20], 'serial', () => 0);
+    const baseline = { ...baselineOf(messages), sends: messages.map(() => 'orders') };
+    const unheld = pointsOf(baseline, 'sigterm').filter(({ hold }) => hold === 0);
+    expect(unheld.map(({ nth }) => nth)).toContain(3);
+  });
+});
+
 it('the delays of a usual handler do not aim at a first one that sets something up', () => {
   const messages = [900, 100, 100].map((ms, at) => {
     return { subject: 'in.paid', receivedMs: 1_000 * at, ackedMs: 1_000 * at + ms };

@@ -53,24 +53,29 @@ export function backgroundGoals(
 }
 
 /**
- * An early exchange of a handler. Without pacing, other messages wait in the service at that time.
+ * An early exchange of a handler at which other messages wait in the service, if there is one.
  *
- * @param nthOf  chooses among this many exchanges of that shape, from 1
+ * @param earliestOf  chooses among this many exchanges of that shape, from 1
  */
 export function amidBurst(
   exchanges: readonly Exchange[],
   [first]: readonly Shape[],
-  nthOf: (count: number) => number,
+  earliestOf: (count: number) => number,
+  isAmidBacklog: (exchange: Exchange) => boolean,
   where: Where & Pick<Point, 'hold'>,
 ): Goal[] {
   if (first === undefined) return [];
   const own = samplesOf(exchanges)[0]!;
   const indexes = indexesOf(own, first);
-  const nth = nthOf(indexes.length);
+  const nthOf = (among: readonly Exchange[]): number => {
+    const earliest = earliestOf(among.length);
+    return earliest + Math.max(0, among.slice(earliest - 1).findIndex(isAmidBacklog));
+  };
+  const nth = nthOf(indexes.map((at) => own[at]!));
   const at = indexes[nth - 1];
   if (at !== undefined) return [goalOf({ at, shape: { ...first, nth } }, where)];
   // The sizes differ from message to message, so the place has to do.
-  const exchange = nthOf(own.length);
+  const exchange = nthOf(own);
   return exchange > own.length
     ? []
     : [{ points: [{ ...where, at: 'ready', exchange }], mayNotRecur: true }];

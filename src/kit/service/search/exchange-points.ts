@@ -4,6 +4,7 @@ import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
+import { backlogRule, placeAmidBacklog } from './backlog.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { betweenMessages } from './between-messages.js';
 import { longHangMs } from './effects/hang.js';
@@ -394,10 +395,11 @@ function loadGoals(
   const { dependency } = exchanges[0]!;
   const where = { service, dependency, ...(sentByTest > 1 && { hold: sentByTest }) };
   const { isBurst, mayPileUp } = loadOf(steps, baseline);
+  const isAmid = backlogRule(steps);
   const amidBatch = (count: number): number => Math.max(2, placeIn(count, 0));
   return {
-    unpaced: isBurst ? amidBurst(exchanges, known, amidBatch, where) : [],
-    underLoad: mayPileUp ? amidBurst(exchanges, known, () => 2, where) : [],
+    unpaced: isBurst ? amidBurst(exchanges, known, amidBatch, isAmid, where) : [],
+    underLoad: mayPileUp ? amidBurst(exchanges, known, () => 2, isAmid, where) : [],
   };
 }
 
@@ -499,10 +501,12 @@ function kindPoints(
     const isLater = place > 0 || number > 1;
     const isMet = loaded && usual.every(({ own }) => own.some((each) => fits(each, loaded)));
     const hold = sentByTest > 1 && { hold: sentByTest };
+    const where = { service: service.name, ...source, nth: typical.nth };
+    const nth = placeAmidBacklog({ fault: 'dependencyOutage', ...where }, baseline) ?? typical.nth;
     const points: (Point | false)[] = [
       (isLater || isMet !== true) &&
         mayPileUp &&
-        typical.own.length > 0 && { nth: typical.nth, exchange: 1, ...hold },
+        typical.own.length > 0 && { nth, exchange: 1, ...hold },
       isLater && number < sentByTest && { at: 'idle', nth: first.nth, hold: number + 1 },
     ];
     return points.flatMap((point) => (point ? { ...source, ...point } : []));

@@ -133,21 +133,29 @@ export function countedSource({ fault, stream, consumer, subject }: FaultPoint):
   });
 }
 
-/** The message on which the service works at a point. A publish may belong to any that is unfinished. */
-export function inputAt(
+/** The steps that the trigger of a point counts. */
+export function countedBy(
   point: FaultPoint,
   { steps }: KnownService,
   streams: Baseline['streams'],
-): TimedStep | undefined {
+): TimedStep[] {
   const trigger = triggerOf(point);
-  const counted = steps.filter(
+  return steps.filter(
     (step) =>
       isTriggeredBy(trigger === 'work' ? 'receive' : trigger, step) &&
       isAt(point, step, isDurableIn(streams, step)),
   );
-  const step = counted[(point.nth ?? 1) - 1];
+}
+
+/** The message on which the service works at a point. A publish may belong to any that is unfinished. */
+export function inputAt(
+  point: FaultPoint,
+  known: KnownService,
+  streams: Baseline['streams'],
+): TimedStep | undefined {
+  const step = countedBy(point, known, streams)[(point.nth ?? 1) - 1];
   if (step === undefined || INPUTS.includes(step.kind) || step.handling !== undefined) return step;
-  const open = steps.filter(
+  const open = known.steps.filter(
     ({ service, handling, atMs }) =>
       service === step.service &&
       atMs > step.atMs &&

@@ -545,6 +545,19 @@ it('an early outage under load comes whatever the sizes of the messages are', ()
   }
 });
 
+it('the trials under load wait for a backlog, if the first messages come singly', () => {
+  const messages = MESSAGES.map((each, at) => (at < 5 ? each : { ...each, receivedMs: 1_000 }));
+  const exchanges = onConnection(messages.map(({ beganMs }) => [beganMs + 1, 50, 1]));
+  const services = [{ name: 'shop', steps: stepsOf(messages), exchanges }] as never;
+  const baseline = { ...baselineOf(exchanges), services, sentByTest: 8, sentSingly: 5 };
+  for (const find of [atExchanges('request'), forOutages]) {
+    const goals = find({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+    expect(goals.map(({ points }) => points[0])).toContainEqual(
+      expect.objectContaining({ at: 'ready', exchange: 6, hold: 8 }),
+    );
+  }
+});
+
 it.each([2, 5, 8])('message %i is the first that needs the dependency', (number) => {
   const sent = MESSAGES.slice(number - 1).map(({ beganMs }) => [beganMs + 1, 20, 1] as const);
   const sends = MESSAGES.map(({ subject }) => subject);
