@@ -74,6 +74,7 @@ export class ConsumerChecks {
     const wrong = [
       ...this.#worker.deliveries.audit(this.#settings.title, excuses, seen),
       ...this.#worker.redeliveryLimits.obstacles(this.#settings.title),
+      ...this.#worker.updateCounts.obstacles(this.#settings.title),
       ...this.#worker.pendingLimit.obstacles(this.#settings.title, this.#worker.excessInLoad),
       ...proven('lost', 'open messages', [...this.#worker.lostWhileOpen], (seq, amount) => {
         const what = `${counted(amount, 'message')} that the worker of ${this.#settings.title} had left open`;

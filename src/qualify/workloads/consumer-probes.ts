@@ -40,12 +40,16 @@ export class ConsumerProbes {
   async leaveOneOpen(): Promise<void> {
     const [subject] = subjectsFor(this.#context, this.#settings.selects);
     if (subject === undefined) return;
-    this.#worker.dueMistakes = ['the ack wait'];
+    const { updateCounts, deliveries } = this.#worker;
+    const hasThird = this.#settings.isSteady && this.#settings.maxDeliver > 2;
+    this.#worker.dueMistakes = hasThird ? [] : ['the ack wait'];
+    if (hasThird) updateCounts.begin();
     const sent = await this.#context.publisher.publish(subject, SIZE_MIN);
     await poll(
       FOR_THE_DELIVERY,
-      () => sent.seq === null || this.#worker.deliveries.deliveredMs(sent) > 0,
+      () => sent.seq === null || (deliveries.deliveredMs(sent) > 0 && !updateCounts.isDue),
     );
+    updateCounts.end();
   }
 
   /** The message that was open at an update has to come again, without the help of a new one. */

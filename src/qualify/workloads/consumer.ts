@@ -67,6 +67,7 @@ export class TestedConsumer implements Client, Changeable {
         !flowControl.wasTested(isStruck) &&
         `${CONSUMER_KEY}flow_control`,
       redeliveryLimits.doubtsNaks && `${CONSUMER_KEY}naks`,
+      this.worker.updateCounts.hasDoubt && `${CONSUMER_KEY}counts of deliveries at an update`,
       settings.limitsDeliveries && !redeliveryLimits.isReached && `${CONSUMER_KEY}max_deliver`,
       isPendingSet && !pendingLimit.isReached && `${CONSUMER_KEY}max_ack_pending`,
       hasWaited &&

@@ -15,6 +15,7 @@ import { OpenMessages } from './open-messages.js';
 import { Passes } from './passes.js';
 import { PendingLimit, type Excess } from './pending-limit.js';
 import { RedeliveryLimits, type Cause } from './redelivery-limits.js';
+import { UpdateCounts } from './update-counts.js';
 import type { Attempt, Context } from './workload.js';
 
 /** Of this many deliveries during the faults, one is ignored and one is refused. */
@@ -29,6 +30,7 @@ export class Worker {
   readonly passes = new Passes();
   readonly redeliveryLimits: RedeliveryLimits;
   readonly pendingLimit = new PendingLimit();
+  readonly updateCounts = new UpdateCounts();
   readonly flowControl = new FlowControl();
   /** Each redelivery, and as a failure each delivery after which one is owed. */
   readonly redeliveries: Record<Cause, (Attempt & { readonly seq: number })[]> = {
@@ -124,7 +126,10 @@ export class Worker {
     const { attempt = 1 } = delivery;
     if (this.pendingLimit.delays(message, isFirst, { attempt, ack, nak })) return;
     if (this.#ackPauses.has(message)) return this.#ackPauses.send(message, ack);
-    const mistake = ofLimit ?? this.#mistakeWith(message, isFirst);
+    const mistake =
+      ofLimit ??
+      this.updateCounts.note(message, delivery, isFirst) ??
+      this.#mistakeWith(message, isFirst);
     const note = (cause: Cause, hasFailed: boolean): void => {
       // A backlog that keeps coming must not hide a stall of all other messages.
       if (!this.#withheld().includes(message))
