@@ -43,7 +43,7 @@ export class Worker {
   keepsOneOpen = false;
   /** The mistakes that it has yet to make since the faults, or since the latest update. */
   dueMistakes = [...MISTAKES];
-  /** The message that it has ignored last. */
+  /** The message that it has ignored last, or refused before an update. */
   leftOpen: Published | null = null;
   /** The sequences that its stream was found to lack before anything could remove them. */
   readonly lostWhileOpen = new Set<number>();
@@ -126,10 +126,9 @@ export class Worker {
     const { attempt = 1 } = delivery;
     if (this.pendingLimit.delays(message, isFirst, { attempt, ack, nak })) return;
     if (this.#ackPauses.has(message)) return this.#ackPauses.send(message, ack);
-    const mistake =
-      ofLimit ??
-      this.updateCounts.note(message, delivery, isFirst) ??
-      this.#mistakeWith(message, isFirst);
+    const ofUpdate = this.updateCounts.note(message, delivery, isFirst);
+    if (ofUpdate !== undefined) this.leftOpen = message;
+    const mistake = ofLimit ?? ofUpdate ?? this.#mistakeWith(message, isFirst);
     const note = (cause: Cause, hasFailed: boolean): void => {
       // A backlog that keeps coming must not hide a stall of all other messages.
       if (!this.#withheld().includes(message))
