@@ -21,7 +21,7 @@ const WINDOW_MIN_MS = 20_000;
 const WINDOW_MARGIN_MS = 2_000;
 /** The latest ids are repeated, so that some repetitions reach another leader than the original. */
 const REPEATED_IDS = 40;
-/** One id in this many is the oldest that it has to know. */
+/** One id in this many is the oldest that it has to know, and one the very first, whose duplicates may not renew its window. */
 const OLDEST_EVERY = 10;
 /** After each fault, this many ids from the whole window are repeated, and those that came within that time of it. */
 const AT_A_FAULT = { ids: 10, withinMs: 1_000 };
@@ -322,12 +322,16 @@ class MessageIds implements Client {
 
   #next(): Id {
     const { prng } = this.#context;
-    const due =
-      this.#dueAfterFault().shift() ??
-      (++this.#turns % OLDEST_EVERY === 0 ? this.#known()[0] : undefined);
+    const due = this.#dueAfterFault().shift() ?? this.#dueInTurn();
     if (due !== undefined) return due;
     const repeats = this.#ids.length > 0 && prng.chance('repeat', 1, 2);
     return repeats ? prng.pick('id', this.#ids.slice(-REPEATED_IDS)) : this.#add();
+  }
+
+  #dueInTurn(): Id | undefined {
+    const turn = ++this.#turns % OLDEST_EVERY;
+    if (turn === 0) return this.#known()[0];
+    return turn === OLDEST_EVERY / 2 ? this.#ids[0] : undefined;
   }
 
   /** The window of the ids that a fault has met may be over before the load is. */

@@ -342,6 +342,11 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     'lost',
     { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 3_000, series: 3 },
   ],
+  [
+    'renews a window with each duplicate',
+    'lost',
+    { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 1_800, series: 0 },
+  ],
   ['jumps over a message', 'undelivered', { consumers: [PUSH] }],
   ['repeats nothing new after the faults', 'undelivered', { consumers: [PULL] }],
   [

@@ -434,7 +434,9 @@ export class Model {
     const isKept = (): boolean =>
       (id === 'id-0' && this.#has('keeps its first id for ever')) ||
       (id === 'id-1' && this.#has('keeps its second id for ever'));
-    return Date.now() < known.atMs + windowMs || isKept() || this.#has('keeps ids for ever');
+    const isInWindow = Date.now() < known.atMs + windowMs;
+    if (isInWindow && this.#has('renews a window with each duplicate')) known.atMs = Date.now();
+    return isInWindow || isKept() || this.#has('keeps ids for ever');
   }
 
   #stage(message: Message, header: (name: string) => string): Json {
