@@ -1265,6 +1265,40 @@ describe('a backlog', () => {
     expect(unheld.map(({ nth }) => nth)).toContain(6);
   });
 
+  const unheldIn = (times: readonly (readonly [number, number])[], ends = {}): unknown[] => {
+    const messages = times.map(([receivedMs, ackedMs], at) => {
+      return { subject: 'in.paid', receivedMs, ackedMs, ...(at === 0 && ends) };
+    });
+    const points = pointsOf(baselineOf(messages), 'disconnect');
+    return points.filter(({ hold }) => hold === 0).map(({ nth }) => nth);
+  };
+  const singles = (fromMs: number): [number, number][] =>
+    Array.from({ length: 6 }, (_, at) => [fromMs + 100 * at, fromMs + 100 * at + 20]);
+
+  it('that only the first message has is met there', () => {
+    expect(unheldIn([[0, 20], [1, 40], ...singles(100)])).toContain(1);
+  });
+
+  it('is met where it has formed in time', () => {
+    const burst = [
+      [700, 720],
+      [719, 740],
+      [721, 760],
+      [722, 780],
+    ] as const;
+    expect(unheldIn([...singles(0), ...burst])).toContain(8);
+  });
+
+  it('of an unusual path does not stand for that of the usual one', () => {
+    const burst = [
+      [800, 820],
+      [801, 840],
+      [802, 860],
+    ] as const;
+    const times = [[0, 20], [1, 40], ...singles(100), ...burst] as const;
+    expect(unheldIn(times, { end: 'term' })).toContain(9);
+  });
+
   it('of messages that another service has passed on meets SIGTERM', () => {
     const messages = work([20, 20], 'serial', () => 0);
     const baseline = { ...baselineOf(messages), sends: messages.map(() => 'orders') };

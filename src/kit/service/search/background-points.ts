@@ -53,7 +53,7 @@ export function backgroundGoals(
 }
 
 /**
- * An early exchange of a handler at which other messages wait in the service, if there is one.
+ * An exchange of a handler, early if it can be, at which other messages wait in the service, if there is one.
  *
  * @param earliestOf  chooses among this many exchanges of that shape, from 1
  */
@@ -69,7 +69,8 @@ export function amidBurst(
   const indexes = indexesOf(own, first);
   const nthOf = (among: readonly Exchange[]): number => {
     const earliest = earliestOf(among.length);
-    return earliest + Math.max(0, among.slice(earliest - 1).findIndex(isAmidBacklog));
+    const places = among.flatMap((each, at) => (isAmidBacklog(each) ? at + 1 : []));
+    return places.find((place) => place >= earliest) ?? places.at(-1) ?? earliest;
   };
   const nth = nthOf(indexes.map((at) => own[at]!));
   const at = indexes[nth - 1];

@@ -6,12 +6,12 @@ import type { Baseline } from './baseline.js';
 import type { FaultPoint, ServiceFault } from './fault-point.js';
 import { goalsWith, type Goal } from './goal.js';
 import { countedBy, inputAt, withHold } from './holds.js';
-import { deliveryKey, endsIn, pathSuffix } from './paths.js';
+import { deliveryKey, endsIn, mayShowNoHarm, pathSuffix } from './paths.js';
 import { numbersOf } from './sends.js';
 
 /** A service that meets these may drop what it has queued, and a message that was held back can make up for that. */
 const NEED_THE_LAST: readonly ServiceFault[] = ['sigterm', 'disconnect', 'refusePublish'];
-/** So many later frames are looked at for one with a backlog. */
+/** So many frames on each side of a point are looked at for one with a backlog. */
 const PLACES_MAX = 25;
 
 /** For each backlog and overlap that no goal of the fault meets: the first goal that would meet it without a hold. */
@@ -21,56 +21,73 @@ export function backlogGoals(
   baseline: Baseline,
 ): Goal[] {
   const pointOf = ({ points }: Goal): FaultPoint => ({ fault, ...points[0] });
-  const inHandlers = goals.filter((goal) => {
+  // Those of an unusual path hold no message back, and may run other code.
+  const usual = goals.filter((goal) => {
     const { at, exchange, hold } = pointOf(goal);
-    return [undefined, 'work'].includes(at) && exchange === undefined && hold === undefined;
+    const isInHandler = [undefined, 'work'].includes(at) && exchange === undefined;
+    return isInHandler && hold === undefined && goal.path === undefined;
   });
-  const queued = inHandlers.flatMap((goal) => {
-    const { hold = baseline.sentByTest } = withHold(pointOf(goal), baseline);
-    return inHandWith(pointOf(goal), baseline).map(({ source, number }) => {
-      const isQueued = baseline.sentByTest < 2 || (number < hold && !NEED_THE_LAST.includes(fault));
-      return { goal, source, isMet: goal.path !== undefined || isQueued };
-    });
-  });
-  const bySite = groupBy(
-    inHandlers.filter(({ path }) => path === undefined),
-    ({ points: [point] }) =>
-      JSON.stringify([point!.service, point!.stream, point!.consumer, point!.subject]),
+  const needsTheLast = NEED_THE_LAST.includes(fault);
+  const backlogsOf = (goal: Goal, isPlanned: boolean) => {
+    const point = pointOf(goal);
+    const { hold = baseline.sentByTest } = withHold(point, baseline);
+    return inHandWith(point, baseline).map(({ source, number, isWaiting }) => ({
+      goal,
+      key: fault === 'refusePublish' ? `${source} ${point.subject ?? ''}` : source,
+      isWaiting,
+      isMet: isPlanned && (baseline.sentByTest < 2 || (number < hold && !needsTheLast)),
+    }));
+  };
+  const bySite = groupBy(usual, ({ points: [point] }) =>
+    JSON.stringify([point!.service, point!.stream, point!.consumer, point!.subject]),
   );
-  const later = [...bySite.values()].flatMap(([goal]) => {
+  const moved = [...bySite.values()].flatMap(([goal]) => {
     const nth = placeAmidBacklog(pointOf(goal!), baseline);
-    if (nth === undefined) return [];
-    const [moved] = goalsWith({ nth }, [goal!]) as [Goal];
-    const others = inHandWith(pointOf(moved), baseline);
-    return others.map(({ source }) => ({ goal: moved, source, isMet: false }));
+    return nth === undefined ? [] : goalsWith({ nth }, [goal!]);
   });
-  const unmet = [...groupBy([...queued, ...later], ({ source }) => source).values()]
-    .filter((own) => !own.some(({ isMet }) => isMet))
-    .map(([first]) => first!.goal);
+  const all = [
+    ...usual.flatMap((goal) => backlogsOf(goal, true)),
+    ...moved.flatMap((goal) => backlogsOf(goal, false)),
+  ];
+  const unmet = [...groupBy(all, ({ key }) => key).values()].flatMap((own) => {
+    const waiting = own.filter(({ isWaiting }) => isWaiting);
+    const best = waiting.length > 0 ? waiting : own;
+    return best.some(({ isMet }) => isMet) ? [] : best[0]!.goal;
+  });
   return goalsWith(
     { hold: 0 },
     [...new Set(unmet)].map((goal) => ({ ...goal, isRepeat: true })),
   );
 }
 
-/** The first count from that of the point on, at which other messages are in hand. A test may send its first ones singly. */
+/** The count at which other messages are in hand: that of the point, else a later one, else an earlier one. */
 export function placeAmidBacklog(point: FaultPoint, baseline: Baseline): number | undefined {
-  const { nth: first = 1 } = point;
+  const { nth: planned = 1 } = point;
   const service = baseline.services.find(({ name }) => name === point.service);
   if (service === undefined) return undefined;
   const [isAmid, ends] = [backlogRule(service.steps), endsIn(service.steps)];
   // The message that begins a backlog has arrived alone.
-  const places = countedBy(point, service, baseline.streams).flatMap((step, at) =>
-    at + 1 >= first && isAmid(step) ? [Math.max(first, at), at + 1] : [],
+  const amid = countedBy(point, service, baseline.streams).flatMap((step, at) =>
+    isAmid(step) ? [at, at + 1] : [],
   );
-  return [...new Set([first, ...places])].slice(0, PLACES_MAX).find((nth) => {
+  const [later, earlier] = [
+    amid.filter((nth) => nth > planned),
+    amid.filter((nth) => nth < planned),
+  ];
+  const places = [...new Set([planned, ...later])].slice(0, PLACES_MAX);
+  let nearly: number | undefined;
+  for (const nth of [...places, ...new Set(earlier.slice(-PLACES_MAX))]) {
     const struck = inputAt({ ...point, nth }, service, baseline.streams);
-    const isUsual = struck && pathSuffix(ends.get(deliveryKey(struck)) ?? struck) === '';
-    return isUsual === true && inHandWith({ ...point, nth }, baseline).length > 0;
-  });
+    if (struck === undefined || pathSuffix(ends.get(deliveryKey(struck)) ?? struck) !== '')
+      continue;
+    const others = inHandWith({ ...point, nth }, baseline);
+    if (others.some(({ isWaiting }) => isWaiting)) return nth;
+    if (others.length > 0) nearly ??= nth;
+  }
+  return nearly;
 }
 
-/** Tells whether an instance had several messages in hand at a time. */
+/** Tells whether an instance had several messages in hand at a time, of which a later one would be missed. */
 export function backlogRule(
   steps: readonly TimedStep[],
 ): (moment: Pick<TimedStep, 'service' | 'atMs'>) => boolean {
@@ -79,10 +96,11 @@ export function backlogRule(
     let busyUntilMs = -Infinity;
     return own
       .sort((one, other) => one.handling!.receivedMs - other.handling!.receivedMs)
-      .flatMap(({ service, handling, atMs }) => {
+      .flatMap((end) => {
+        const { service, handling, atMs } = end;
         const [fromMs, untilMs] = [handling!.receivedMs, Math.min(busyUntilMs, atMs)];
         busyUntilMs = Math.max(busyUntilMs, atMs);
-        return fromMs < untilMs ? { service, fromMs, untilMs } : [];
+        return fromMs < untilMs && !mayShowNoHarm(end) ? { service, fromMs, untilMs } : [];
       });
   });
   return ({ service, atMs }) =>
@@ -92,11 +110,12 @@ export function backlogRule(
 /**
  * What was in hand with the message of the point in the trial without a fault: the next of its own source,
  * and the first of each other one. `number` is the last of the test's messages that this is known to take, or 0.
+ * `isWaiting`: it had come by the frame of the point, or by the middle of its handler.
  */
 function inHandWith(
   point: FaultPoint,
   { services, streams, sends }: Baseline,
-): { source: string; number: number }[] {
+): { source: string; number: number; isWaiting: boolean }[] {
   const service = services.find(({ name }) => name === point.service);
   const struck = service && inputAt(point, service, streams);
   if (struck === undefined) return [];
@@ -105,7 +124,13 @@ function inHandWith(
   const [input, end] = own.filter((step) => deliveryKey(step) === deliveryKey(struck));
   if (end === undefined) return [];
   const numberOf = numbersOf(services, sends);
-  const [next] = inputsIn(own.slice(own.indexOf(input!) + 1, own.indexOf(end)));
+  const endOf = endsIn(own);
+  const next = inputsIn(own.slice(own.indexOf(input!) + 1, own.indexOf(end))).find(
+    (step) => !mayShowNoHarm(endOf.get(deliveryKey(step)) ?? step),
+  );
+  const frame = countedBy(point, service!, streams)[(point.nth ?? 1) - 1]!;
+  const workMs = end.handling?.workMs ?? end.atMs - input!.atMs;
+  const struckMs = frame === input ? end.atMs - workMs / 2 : frame.atMs;
   const overlaps = ({ service: instance, handling, atMs }: TimedStep): boolean =>
     instance === end.service && atMs > input!.atMs && (handling?.receivedMs ?? Infinity) < end.atMs;
   const ends = steps.filter((step) => overlaps(step) && sourceKey(step) !== sourceKey(struck));
@@ -115,6 +140,7 @@ function inHandWith(
   return [next, ...beside].flatMap((other) => {
     if (other === undefined) return [];
     const source = `${name} ${sourceKey(struck)} ${sourceKey(other)}`;
-    return { source, number: Math.max(numberOf(other) ?? 0, numberOf(input!) ?? 0) };
+    const number = Math.max(numberOf(other) ?? 0, numberOf(input!) ?? 0);
+    return { source, number, isWaiting: other.atMs <= struckMs };
   });
 }
