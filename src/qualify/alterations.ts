@@ -2,8 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
+import { ttlMs } from '../verify/retention.js';
 import type { Disturbances } from './disturbances.js';
-import { idHeaderOf, TTL_HEADER, type Found, type Published } from './ledger.js';
+import { sentHeadersOf, TTL_HEADER, type Found, type Published } from './ledger.js';
 import { CLOCK_SLACK_MS } from './limits.js';
 import { proven, type Obstacle } from './symptoms.js';
 
@@ -88,7 +89,7 @@ export class Alterations {
       storedMs >= message.sentMs - CLOCK_SLACK_MS && storedMs <= latestMs + CLOCK_SLACK_MS;
     if (!isInTime || this.#firstTimestamp(message, seq, timestamp) !== timestamp)
       addTo(this.#altered.timestamps);
-    const sent = Object.entries({ ...message.headers, ...idHeaderOf(message) });
+    const sent = Object.entries(sentHeadersOf(message));
     const read = headers.map(([name, value]): [string, string] => [
       name,
       name === TTL_HEADER ? this.#ttlAsSent(value, message) : value,
@@ -99,7 +100,7 @@ export class Alterations {
   /** The text that was sent, if a server may store this one for it. */
   #ttlAsSent(read: string, { headers }: Published): string {
     const sent = headers?.[TTL_HEADER] ?? read;
-    const [readMs, sentMs] = [millisecondsOf(read), millisecondsOf(sent)];
+    const [readMs, sentMs] = [ttlMs(read) ?? 0, ttlMs(sent) ?? 0];
     const allowed = [0, ...this.#markerLivesMs()].map((ms) => Math.max(ms, sentMs));
     return allowed.includes(readMs) && readMs > 0 ? sent : read;
   }
@@ -127,10 +128,6 @@ export class Alterations {
 }
 
 /** Of whole seconds, with or without their unit. 0: it is another text. */
-function millisecondsOf(ttl: string): number {
-  return 1_000 * Number(/^(\d+)s?$/.exec(ttl)?.[1] ?? 0);
-}
-
 function linesOf(headers: Found['headers']): string[] {
   return headers
     .flatMap(([name, value]) => (OF_SERVERS.test(name) ? [] : `${name}: ${value}`))

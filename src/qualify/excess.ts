@@ -1,4 +1,5 @@
 /** Finds what a stream holds although its limits should have removed or refused it. */
+import { ttlMs } from '../verify/retention.js';
 import { maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
@@ -192,8 +193,8 @@ function mayHaveExpired(
   { acknowledgedMs = Infinity }: Published,
   periods: readonly LimitPeriod[],
 ): boolean {
-  const seconds = headers?.[TTL_HEADER];
-  if (seconds !== undefined) return sentMs + 1_000 * parseInt(seconds) <= acknowledgedMs;
+  const lifeMs = ttlMs(headers?.[TTL_HEADER] ?? null);
+  if (lifeMs !== null) return sentMs + lifeMs <= acknowledgedMs;
   return periods.some(
     (period) =>
       appliedFromMs(period, sentMs + limitOf(period.facts.config, 'max_age') / 1e6) <=

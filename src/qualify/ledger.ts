@@ -10,6 +10,7 @@ export const SIZE_MIN = 16;
 export const HEADER_FROM_SIZE = 64;
 /** Names are case-sensitive, and this one changes under each usual way to normalise them. */
 export const ID_HEADER = 'lockstep-ID';
+const FIRST_HEADER = { Accept: '*/*' };
 export const TTL_HEADER = 'Nats-TTL';
 /** A server raises a time to live to that of its delete markers. Upstream: stream.go, JSMessageTTL. */
 const LONGER_TTL_BYTES = 10;
@@ -23,7 +24,7 @@ export interface Published {
   /** Its position in the ledger. */
   readonly id: number;
   readonly subject: string;
-  /** Of its payload and its `ID_HEADER`, as `max_msg_size` counts them. */
+  /** Of its payload and the headers of the load, as `max_msg_size` counts them. */
   readonly size: number;
   /** Milliseconds since 1970. */
   readonly sentMs: number;
@@ -89,10 +90,19 @@ export function foundInDelivery({ seq, timestamp, subject, data, headers }: Rece
   };
 }
 
-/** Every second message has a header, if there is room for it. So has each one of a workload. */
-export function idHeaderOf({ id, size, headerBytes }: Published): Record<string, string> {
-  const hasOne = headerBytes !== undefined || (size >= HEADER_FROM_SIZE && id % 2 === 1);
-  return hasOne ? { [ID_HEADER]: idValueOf(id) } : {};
+/**
+ * Every second message has a header, if there is room for it. So has each one of a workload, behind
+ * its own. Half of those have another before them all.
+ */
+export function sentHeadersOf({ id, size, headers }: Published): Record<string, string> {
+  const isOfWorkload = headers !== undefined;
+  const hasId = isOfWorkload || (size >= HEADER_FROM_SIZE && id % 2 === 1);
+  const hasFirst = isOfWorkload ? id % 2 === 1 : size >= 2 * HEADER_FROM_SIZE && id % 4 === 3;
+  return {
+    ...(hasFirst && FIRST_HEADER),
+    ...headers,
+    ...(hasId && { [ID_HEADER]: idValueOf(id) }),
+  };
 }
 
 /** With both cases, and the signs at which a careless parser splits a value. */
@@ -102,10 +112,10 @@ function idValueOf(id: number): string {
 
 /** The `headerBytes` of a workload's message with these headers. */
 export function headerBytesOf(
-  { id }: Published,
+  message: Published,
   headers: Readonly<Record<string, string>>,
 ): number {
-  const all = Object.entries({ ...headers, [ID_HEADER]: idValueOf(id) });
+  const all = Object.entries(sentHeadersOf({ ...message, headers }));
   return encodedSizeOf(all) + HEADER_LENGTH_BYTES + (TTL_HEADER in headers ? LONGER_TTL_BYTES : 0);
 }
 
@@ -114,10 +124,11 @@ function encodedSizeOf(headers: Found['headers']): number {
   return lines.length && Buffer.byteLength(`NATS/1.0\r\n${lines.join('')}\r\n`);
 }
 
-/** The bytes of its size that its header takes. */
+/** The bytes of its size that its headers take. */
 function headerSizeOf(message: Published): number {
-  const value = message.headerBytes === undefined ? idHeaderOf(message)[ID_HEADER] : undefined;
-  return value === undefined ? 0 : encodedSizeOf([[ID_HEADER, value]]);
+  return message.headerBytes === undefined
+    ? encodedSizeOf(Object.entries(sentHeadersOf(message)))
+    : 0;
 }
 
 /** At least the bytes of its subject, headers and payload in a store. */

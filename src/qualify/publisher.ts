@@ -16,7 +16,7 @@ import type { Entrance, Entrances, Route } from './entrances.js';
 import { filled, isOpenEnded, FULL_REFUSAL } from './config.js';
 import {
   headerBytesOf,
-  idHeaderOf,
+  sentHeadersOf,
   SIZE_MIN,
   type Ledger,
   type Published,
@@ -352,7 +352,7 @@ export class Publisher {
   }
 
   #textOf(message: Published): PublishedText {
-    const headers = { ...message.headers, ...idHeaderOf(message) };
+    const headers = sentHeadersOf(message);
     const text = { subject: message.subject, payload: this.#ledger.payloadOf(message) };
     return Object.keys(headers).length === 0 ? text : { ...text, headers };
   }

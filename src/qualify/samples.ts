@@ -1,6 +1,6 @@
 /** The subjects that the load makes from the patterns of a stream, and from the filters that read it. */
 import { matches } from '../verify/selection.js';
-import { filled, isOpenEnded } from './config.js';
+import { filled } from './config.js';
 
 /** Each pair of filters can overlap, and the load has to come back to each of its subjects. */
 const OVERLAPS_MAX = 8;
@@ -40,14 +40,26 @@ export function examplesOf(pattern: string): string[] {
   return ['a', 'b'].map((token) => filled(pattern, token));
 }
 
-/** One subject is a token deeper, one lacks what a `>` needs, and each of the others has one longer word. */
+/** One subject is a token deeper, and one lacks the last. Each word is made longer, and the last also shorter and of the other case. */
 function edgesOf(filter: string): string[] {
   const tokens = filter.split('.');
-  const longer = tokens.flatMap((token, at) =>
-    isWildcard(token) ? [] : filled(tokens.with(at, `${token}x`).join('.'), 'a'),
-  );
-  const parent = isOpenEnded(filter) && tokens.length > 1 ? [tokens.slice(0, -1).join('.')] : [];
-  return [`${filled(filter, 'b')}.x`, ...parent.map((each) => filled(each, 'a')), ...longer];
+  const last = tokens.findLastIndex((token) => !isWildcard(token));
+  const others = tokens.flatMap((token, at) => {
+    if (isWildcard(token)) return [];
+    const upper = token.toUpperCase();
+    const ofLast = [
+      [...token].slice(0, -1).join(''),
+      upper === token ? token.toLowerCase() : upper,
+    ];
+    return [`${token}x`, ...(at === last ? ofLast : [])]
+      .filter((word) => word !== '' && !isWildcard(word))
+      .map((word) => tokens.with(at, word));
+  });
+  const parent = tokens.length > 1 ? [tokens.slice(0, -1)] : [];
+  return [
+    `${filled(filter, 'b')}.x`,
+    ...[...parent, ...others].map((each) => filled(each.join('.'), 'a')),
+  ];
 }
 
 /** Returns a pattern for the subjects that both patterns match, or null if they share no subject. */

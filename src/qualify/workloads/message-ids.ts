@@ -36,8 +36,8 @@ export const REFUSED_IDS = 'refused ids';
 export const IN_PROCESS = `(${API_ERROR.messageIdInFlight})`;
 export const AFTER_A_CONFLICT = 'with the id of a refused compare-and-set, ';
 
-/** Two ids in ten differ only behind this. */
-const LONG_PREFIX = 'long-'.repeat(14);
+/** Of ten ids, two differ only behind signs at which a careless parser cuts them, and two only behind many bytes. */
+const PREFIXES = ['', '', '', 'a:B, ', 'long-'.repeat(14)];
 
 /** As a pass names them. */
 export const IDS_AT_ONCE = 'some responses to an id that is being stored';
@@ -348,7 +348,7 @@ class MessageIds implements Client {
 
   #add(): Id {
     const ids = this.#ids;
-    const name = `${ids.length % 10 < 8 ? '' : LONG_PREFIX}id-${ids.length}`;
+    const name = `${PREFIXES[Math.floor(ids.length / 2) % PREFIXES.length]!}id-${ids.length}`;
     ids.push({ name, attempts: [], named: new Set() });
     return ids.at(-1)!;
   }

@@ -18,6 +18,13 @@ const SECONDS = [1, 2, 4];
 /** These outlast a restart. Nothing waits for their end, but it counts if the run lasts that long. */
 const MEDIUM_SECONDS = [10, 30];
 const LONG_SECONDS = 1_000_000;
+/** The other ways to write a time. A server that ignores units takes the long one for a second. */
+const TEXTS = new Map([
+  [2, '2000ms'],
+  [4, '4'],
+  [30, '0.5m'],
+  [LONG_SECONDS, '1h16606m40s'],
+]);
 /** A message without a time shares the subject of some that expire, and has to outlast them. */
 const PLAIN = { seconds: 0, token: 'ttl4' };
 /** Servers raise a message's time to that of their delete markers, unless a subject keeps only one message. */
@@ -158,7 +165,8 @@ class TimeToLive implements Client {
     const { configs, publisher } = this.#context;
     this.#kind = `store a message for ${seconds} s`;
     const subject = ownSubject(configs()[0]!, token)!;
-    const { message, failure } = await publisher.send(subject, { [TTL_HEADER]: `${seconds}s` });
+    const headers = { [TTL_HEADER]: TEXTS.get(seconds) ?? `${seconds}s` };
+    const { message, failure } = await publisher.send(subject, headers);
     if (seconds !== LONG_SECONDS) this.#shortLived.set(message, seconds);
     if (failure === null) this.confirmed++;
     if (failure === null && token === LONE) this.#loneSubject = subject;

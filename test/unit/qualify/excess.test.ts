@@ -7,7 +7,7 @@ import { factsOfConfig, refusingLimits } from '../../../src/qualify/config.js';
 import { excessIn, heldSince, oversized } from '../../../src/qualify/excess.js';
 import {
   ID_HEADER,
-  idHeaderOf,
+  sentHeadersOf,
   Ledger,
   sizeAsRead,
   type Published,
@@ -42,7 +42,7 @@ function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0):
   const last = lifts.reduce<typeof first>((config, lift) => ({ ...config, ...lift }), first);
   // Upstream: filestore.go, fileStoreMsgSizeRaw.
   const recordBytesOf = (message: Published): number =>
-    limits['storage'] === 'memory' ? 16 : 30 + 4 * Number(ID_HEADER in idHeaderOf(message));
+    limits['storage'] === 'memory' ? 16 : 30 + 4 * Number(ID_HEADER in sentHeadersOf(message));
   const ledger = new Ledger(0);
   let held: Published[] = [];
   const seen: Sighting[] = [];

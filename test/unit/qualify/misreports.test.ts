@@ -5,7 +5,7 @@ import { Disturbances } from '../../../src/qualify/disturbances.js';
 import {
   ID_HEADER,
   TTL_HEADER,
-  idHeaderOf,
+  sentHeadersOf,
   Ledger,
   type Published,
 } from '../../../src/qualify/ledger.js';
@@ -85,7 +85,7 @@ it.each([true, false])(
       seq: 2,
       subject: 'a',
       payload: Buffer.alloc(0),
-      headers: Object.entries(idHeaderOf(message)),
+      headers: Object.entries(sentHeadersOf(message)),
     };
     for (const each of isFirst ? [mirror, origin] : [origin, mirror])
       each.note(message, { ...found, timestamp: 5_005n * NS_PER_MS + (each === mirror ? 1n : 0n) });
@@ -102,7 +102,7 @@ it.each<[Record<string, string>, Record<string, string>, number]>([
   [{ 'Nats-Expected-Last-Subject-Sequence': '1' }, { 'Nats-Stream-Source': 'S 1' }, 0],
 ])('the headers %j come back as %j: %i changed', (sent, given, length) => {
   const alterations = new Alterations(true, { overMs: 0 });
-  const headers = Object.entries({ ...given, ...idHeaderOf(acknowledged()) });
+  const headers = Object.entries(sentHeadersOf({ ...acknowledged(), headers: given }));
   const found = {
     seq: 2,
     timestamp: 5_005n * NS_PER_MS,
@@ -181,15 +181,26 @@ it.each<[string, (name: string, value: string) => [string, string]]>([
   ['its value without blanks', (name, value) => [name, value.replaceAll(' ', '')]],
 ])('a header with %s has changed', (_, change) => {
   const [alterations, message] = [new Alterations(true, { overMs: 0 }), acknowledged()];
-  const headers = Object.entries(idHeaderOf(message)).map((pair) => change(...pair));
+  const headers = Object.entries(sentHeadersOf(message)).map((pair) => change(...pair));
   const timestamp = 5_005n * NS_PER_MS;
   alterations.note(message, { seq: 2, timestamp, subject: 'a', payload: Buffer.alloc(0), headers });
   expect(alterations.obstacles).toMatchObject([{ parts: ['headers'] }]);
 });
 
+it.each([
+  [1, 128, undefined, [ID_HEADER]],
+  [3, 127, undefined, [ID_HEADER]],
+  [3, 128, undefined, ['Accept', ID_HEADER]],
+  [2, 16, { 'Nats-Msg-Id': 'a' }, ['Nats-Msg-Id', ID_HEADER]],
+  [3, 16, { 'Nats-Msg-Id': 'a' }, ['Accept', 'Nats-Msg-Id', ID_HEADER]],
+])('message %i of %i bytes with %j has the headers %j', (id, size, headers, names) => {
+  const message = { ...acknowledged(), id, size, ...(headers && { headers }) };
+  expect(Object.keys(sentHeadersOf(message))).toEqual(names);
+});
+
 it('a header takes its bytes from the size of a message', () => {
   const message = acknowledged();
-  const header = `NATS/1.0\r\n${ID_HEADER}: ${idHeaderOf(message)[ID_HEADER]!}\r\n\r\n`;
+  const header = `NATS/1.0\r\n${ID_HEADER}: ${sentHeadersOf(message)[ID_HEADER]!}\r\n\r\n`;
   expect(header.length + new Ledger(0).payloadOf(message).length).toBe(message.size);
 });
 
@@ -372,7 +383,9 @@ it.each<[read: string | null, markerSeconds: number[], isChanged: boolean]>([
     timestamp: BigInt(message.sentMs) * NS_PER_MS,
     subject: 'a',
     payload: Buffer.alloc(0),
-    headers: read === null ? [] : [[TTL_HEADER, read]],
+    headers: Object.entries(
+      sentHeadersOf({ ...message, headers: read === null ? {} : { [TTL_HEADER]: read } }),
+    ),
   });
   expect(alterations.obstacles.flatMap(({ parts }) => parts)).toEqual(isChanged ? ['headers'] : []);
 });

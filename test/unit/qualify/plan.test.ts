@@ -145,7 +145,10 @@ describe('a scenario with streams', () => {
       's.eu.a',
       's.eu.b',
       's.eu.b.x',
+      's.eu',
       's.eux.a',
+      's.e.a',
+      's.EU.a',
     ]);
   });
 

@@ -4,11 +4,21 @@ import { commonTo, samplesOf } from '../../../src/qualify/samples.js';
 import { matches } from '../../../src/verify/selection.js';
 
 it.each([
-  ['s.>', ['s.eu'], ['s.eu', 's.eu.x', 's.eux'], []],
-  ['s.>', ['s.eu.new'], ['s.eu.new', 's.eu.new.x', 's.eux.new', 's.eu.newx'], []],
-  ['s.>', ['s.eu.*'], ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eux.a'], ['s.eu.*']],
-  ['s.>', ['s.eu.>'], ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eu', 's.eux.a'], ['s.eu.>']],
-  ['s.*', ['*.eu'], ['s.eu', 's.eux'], []],
+  ['s.>', ['s.eu'], ['s.eu', 's.eu.x', 's.eux', 's.e', 's.EU'], []],
+  [
+    's.>',
+    ['s.eu.new'],
+    ['s.eu.new', 's.eu.new.x', 's.eu', 's.eux.new', 's.eu.newx', 's.eu.ne', 's.eu.NEW'],
+    [],
+  ],
+  [
+    's.>',
+    ['s.eu.*'],
+    ['s.eu.a', 's.eu.b', 's.eu.b.x', 's.eu', 's.eux.a', 's.e.a', 's.EU.a'],
+    ['s.eu.*'],
+  ],
+  ['s.>', ['s.E.>'], ['s.E.a', 's.E.b', 's.E.b.x', 's.E', 's.Ex.a', 's.e.a'], ['s.E.>']],
+  ['s.*', ['*.eu'], ['s.eu', 's.eux', 's.e', 's.EU'], []],
   ['s.*', ['s.>', '>', 't.eu'], [], []],
 ])('a stream of %s that is read with %j gets %j', (pattern, filters, more, fresh) => {
   expect(samplesOf([pattern], filters)).toEqual({

@@ -347,6 +347,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     'lost',
     { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 1_800, series: 0 },
   ],
+  ['ignores the unit of a TTL', 'lost', { workloads: ['timeToLive'] }],
   ['jumps over a message', 'undelivered', { consumers: [PUSH] }],
   ['repeats nothing new after the faults', 'undelivered', { consumers: [PULL] }],
   [

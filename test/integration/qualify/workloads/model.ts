@@ -7,6 +7,7 @@ import type { StoredMessage } from '../../../../src/core/stream/types.js';
 import { API_ERROR } from '../../../../src/nats/assumptions.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import type { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
+import { ttlMs } from '../../../../src/verify/retention.js';
 import { matches } from '../../../../src/verify/selection.js';
 
 export interface Stored {
@@ -400,21 +401,24 @@ export class Model {
       this.messages.set(earlier.at(-1)!.seq, earlier.at(-1)!);
       return { error: { code: 503, err_code: 10_008 } };
     }
-    const ttlMs = 1_000 * Number.parseInt(header('TTL')) || Infinity;
-    const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
-    const seq = this.#store(message, isEarly ? 0 : ttlMs);
+    const ttl = header('TTL');
+    const lifeMs =
+      (this.#has('ignores the unit of a TTL') ? 1_000 * Number.parseInt(ttl) : ttlMs(ttl)) ||
+      Infinity;
+    const isEarly = lifeMs > 1e6 && lifeMs < Infinity && this.#has('expires early');
+    const seq = this.#store(message, isEarly ? 0 : lifeMs);
     if (id !== '') this.#ids.set(id, { seq, subject: message.subject, atMs: Date.now() });
     if (id === 'id-1' && this.#has('does not store what it later calls a duplicate')) {
       this.messages.delete(seq);
       return { error: { code: 503, err_code: 10_008 } };
     }
-    if (ttlMs < Infinity && this.isLossy && this.#has('calls a stored TTL a conflict'))
+    if (lifeMs < Infinity && this.isLossy && this.#has('calls a stored TTL a conflict'))
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     if (id !== '' && this.isLossy && this.#has('has two leaders'))
       return { error: { code: 409, err_code: API_ERROR.messageIdInFlight } };
     if (id !== '' && this.#has('calls a stored message a duplicate'))
       return { seq, duplicate: true };
-    if (ttlMs < Infinity && this.isLossy && this.#has('refuses a stored TTL'))
+    if (lifeMs < Infinity && this.isLossy && this.#has('refuses a stored TTL'))
       return { error: { code: 400, err_code: 10_166 } };
     if (id !== '' && this.isLossy && this.#has('calls a new id a duplicate of nothing'))
       return { seq: 0, duplicate: true };
@@ -457,7 +461,7 @@ export class Model {
     return { error: { code: 400 } };
   }
 
-  #store({ subject, payload, headers }: Message, ttlMs = Infinity): number {
+  #store({ subject, payload, headers }: Message, lifeMs = Infinity): number {
     const seq = ++this.#last;
     this.#unanswered.add(seq);
     const storedMs = Date.now() + (this.#has('stamps another time') ? 60_000 : 0);
@@ -467,7 +471,7 @@ export class Model {
       payload,
       headers: headers !== undefined && this.#has('drops headers') ? undefined : headers,
       timestamp: BigInt(storedMs) * 1_000_000n,
-      expiresMs: Date.now() + ttlMs,
+      expiresMs: Date.now() + lifeMs,
     });
     const trim = (all: readonly Stored[], key: string): void => {
       for (const each of all.slice(0, -(numberOf(this.#config[key]) || Infinity)))

@@ -89,9 +89,9 @@ it.each([
 });
 
 it.each([
-  [0, ['1s', '2s', '4s']],
-  [11_000, ['1s', '2s', '4s', '10s']],
-  [31_000, ['1s', '2s', '4s', '10s', '30s']],
+  [0, ['1s', '2000ms', '4']],
+  [11_000, ['1s', '2000ms', '4', '10s']],
+  [31_000, ['1s', '2000ms', '4', '10s', '0.5m']],
 ])('after %i ms, the messages of %j have to go', async (ageMs, times) => {
   const context = contextOf({});
   Object.assign(context.disturbances, { areOn: true });
@@ -103,7 +103,7 @@ it.each([
   };
   const client = timeToLive.clientOf({ ...context, publisher: { send } } as unknown as Context);
   for (let step = 0; step < 8; step++) await client.load!.step();
-  expect(sent.get(undefined)!.subject).toBe(sent.get('4s')!.subject);
+  expect(sent.get(undefined)!.subject).toBe(sent.get('4')!.subject);
   const spent = [...sent].flatMap(([time, message]) => (client.isSpent!(1, message) ? time : []));
   expect(new Set(spent)).toEqual(new Set(times));
 });

@@ -109,7 +109,7 @@ it('the load repeats the oldest id again and again, and the newest one that a fa
   }
   const repeated = sent.filter((name, at) => sent.indexOf(name) < at);
   expect(repeated).toContain(sent[100]);
-  expect(sent.slice(0, 100).filter((name) => name === 'id-0')).toHaveLength(11);
+  expect(sent.slice(0, 100).filter((name) => name === 'id-0')).toHaveLength(21);
 });
 
 it.each([
