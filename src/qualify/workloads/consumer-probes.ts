@@ -40,15 +40,12 @@ export class ConsumerProbes {
   async leaveOneOpen(): Promise<void> {
     const [subject] = subjectsFor(this.#context, this.#settings.selects);
     if (subject === undefined) return;
-    const { updateCounts, deliveries } = this.#worker;
+    const { updateCounts } = this.#worker;
     const hasThird = this.#settings.isSteady && this.#settings.maxDeliver > 2;
     this.#worker.dueMistakes = hasThird ? [] : ['the ack wait'];
     if (hasThird) updateCounts.begin();
-    const sent = await this.#context.publisher.publish(subject, SIZE_MIN);
-    await poll(
-      FOR_THE_DELIVERY,
-      () => sent.seq === null || (deliveries.deliveredMs(sent) > 0 && !updateCounts.isDue),
-    );
+    await this.#untilDelivered(this.#context.publisher.publish(subject, SIZE_MIN));
+    await poll(FOR_THE_DELIVERY, () => !updateCounts.isDue);
     updateCounts.end();
   }
 
@@ -141,7 +138,12 @@ export class ConsumerProbes {
     // A message that is used up has to give up its room.
     await this.#worker.redeliveryLimits.reach({
       publish,
-      publishOther: () => publish(1),
+      publishOther: () => this.#untilDelivered(publish(1)),
+      publishOpen: async () => {
+        this.#worker.dueMistakes = ['the ack wait'];
+        await this.#untilDelivered(publish());
+        this.#worker.dueMistakes = [];
+      },
       isStored,
     });
     const delivered = (): number => this.#worker.deliveries.messages;
@@ -159,6 +161,15 @@ export class ConsumerProbes {
       return this.#context.publisher.publish(subject, SIZE_MIN);
     });
     this.#worker.dueMistakes = due;
+  }
+
+  /** A later check judges one that does not come in time. */
+  async #untilDelivered(published: Promise<Published>): Promise<void> {
+    const sent = await published;
+    await poll(
+      FOR_THE_DELIVERY,
+      () => sent.seq === null || this.#worker.deliveries.deliveredMs(sent) > 0,
+    );
   }
 
   /** The worker acknowledges each message of a probe in the end, which would excuse its loss from a queue. */

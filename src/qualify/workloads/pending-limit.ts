@@ -66,7 +66,9 @@ export class PendingLimit {
     const earlier = this.#delayed.get(message);
     if (earlier === undefined && !(isFirst && message.sentMs >= this.#fromMs)) return false;
     const atMs = Date.now();
-    this.#delayed.set(message, { ...delivery, atMs, firstMs: earlier?.firstMs ?? atMs });
+    // A worker that is slower than its ack wait acknowledges an earlier delivery.
+    const { ack } = message.id % 2 === 1 ? (earlier ?? delivery) : delivery;
+    this.#delayed.set(message, { ...delivery, ack, atMs, firstMs: earlier?.firstMs ?? atMs });
     return true;
   }
 

@@ -47,6 +47,8 @@ interface Messages {
   readonly publish: () => Promise<Published>;
   /** One that the worker acknowledges. */
   readonly publishOther: () => Promise<unknown>;
+  /** One whose first delivery it ignores. Resolves when that has come. */
+  readonly publishOpen: () => Promise<unknown>;
   readonly isStored: (message: Published) => Promise<boolean>;
 }
 
@@ -186,7 +188,9 @@ export class RedeliveryLimits {
     return this.#naks.filter(({ isCalm }) => isCalm);
   }
 
-  async #giveUp(end: Cause, { publish, publishOther }: Messages): Promise<GivenUp> {
+  async #giveUp(end: Cause, { publish, publishOther, publishOpen }: Messages): Promise<GivenUp> {
+    // An earlier one has to outlast it. Or its ack moves the floor, which must not reset the count.
+    await publishOpen();
     const isRefuted = (): boolean => this.#tooOften.size > 0;
     const own: GivenUp = { end, deliveries: 0, isUsedUp: false };
     this.#givenUp.push(own);
@@ -198,6 +202,8 @@ export class RedeliveryLimits {
     }
     // The ack of another message must not make the consumer forget its count.
     await publishOther();
+    // A later one has to outlast it, too.
+    if (end === 'the ack wait') await publishOpen();
     await poll(WATCHED, isRefuted);
     return own;
   }

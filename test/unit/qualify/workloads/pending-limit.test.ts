@@ -35,6 +35,20 @@ it('a consumer that takes a redelivery for room exceeds its limit', async () => 
   expect(limit.obstacles('it', null)).toMatchObject([{ parts: ['max_ack_pending'], amount: 5 }]);
 });
 
+it('the worker acknowledges the first delivery of each second message', async () => {
+  const [limit, ledger] = [new PendingLimit(), new Ledger(0)];
+  const acknowledged: number[] = [];
+  await limit.fill(1, () => {
+    const message = ledger.add('a', 16, Date.now());
+    for (const attempt of [1, 2, 3]) {
+      const ack = (): void => void acknowledged.push(attempt);
+      limit.delays(message, attempt === 1, { attempt, ack, nak: () => undefined });
+    }
+    return Promise.resolve(message);
+  });
+  expect(acknowledged).toEqual([3, 1]);
+});
+
 it('messages that all came again were pending together, also under a low max_deliver', async () => {
   const [limit, ledger] = [new PendingLimit(), new Ledger(0)];
   const deliver = (message: Published, attempt: number): boolean =>

@@ -18,6 +18,7 @@ const messagesOf = (
 ): Parameters<RedeliveryLimits['reach']>[0] => ({
   publish,
   publishOther: () => Promise.resolve(),
+  publishOpen: () => Promise.resolve(),
   isStored: () => Promise.resolve(isStored),
 });
 
@@ -116,6 +117,19 @@ it.each<[miscounted: number, parts: string[]]>([
   };
   await limits.reach(messagesOf(publish, false));
   expect(partsOf(limits)).toEqual(parts);
+});
+
+it('each message is given up behind an open one, and the second also before one', async () => {
+  const [limits, ledger] = [new RedeliveryLimits(1), new Ledger(0)];
+  const order: string[] = [];
+  const publish = (): Promise<Published> => {
+    const message = ledger.add('a', 16, 0);
+    order.push(limits.note(message, { seq: message.id + 1, attempt: 1 }, true)!);
+    return Promise.resolve({ ...message, seq: message.id + 1 });
+  };
+  const publishOpen = (): Promise<unknown> => Promise.resolve(order.push('open'));
+  await limits.reach({ ...messagesOf(publish, true), publishOpen });
+  expect(order).toEqual(['open', 'a nak', 'open', 'the ack wait', 'open']);
 });
 
 it('a server that forgets its count at the ack of another message is refuted', async () => {
