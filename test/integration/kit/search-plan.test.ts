@@ -1299,6 +1299,26 @@ describe('a backlog', () => {
     expect(unheldIn(times, { end: 'term' })).toContain(9);
   });
 
+  it('of another consumer is met, also if that comes after its own', () => {
+    const at = (receivedMs: number, ackedMs: number): Handled => ({
+      subject: 'in.a',
+      receivedMs,
+      ackedMs,
+    });
+    const own = [at(0, 20), at(1, 40), at(2, 60), at(3, 80), at(200, 220), at(400, 420)];
+    const other = stepsOf([at(199, 240)]).map((step) => ({
+      ...step,
+      consumer: 'mail',
+      label: 'seq 7 of IN',
+    }));
+    const steps = [...stepsOf(own), ...other].sort((one, next) => one.atMs - next.atMs);
+    const baseline = baselineOf(own, { steps });
+    const streams = [{ ...baseline.streams[0]!, durables: ['books', 'mail'] }];
+    expect(pointsOf({ ...baseline, streams }, 'disconnect')).toContainEqual(
+      expect.objectContaining({ consumer: 'books', nth: 5, hold: 0 }),
+    );
+  });
+
   it('of messages that another service has passed on meets SIGTERM', () => {
     const messages = work([20, 20], 'serial', () => 0);
     const baseline = { ...baselineOf(messages), sends: messages.map(() => 'orders') };

@@ -42,8 +42,9 @@ export function backlogGoals(
     JSON.stringify([point!.service, point!.stream, point!.consumer, point!.subject]),
   );
   const moved = [...bySite.values()].flatMap(([goal]) => {
-    const nth = placeAmidBacklog(pointOf(goal!), baseline);
-    return nth === undefined ? [] : goalsWith({ nth }, [goal!]);
+    return placesAmidBacklog(pointOf(goal!), baseline).flatMap((nth) =>
+      goalsWith({ nth }, [goal!]),
+    );
   });
   const all = [
     ...usual.flatMap((goal) => backlogsOf(goal, true)),
@@ -60,11 +61,11 @@ export function backlogGoals(
   );
 }
 
-/** The count at which other messages are in hand: that of the point, else a later one, else an earlier one. */
-export function placeAmidBacklog(point: FaultPoint, baseline: Baseline): number | undefined {
+/** For each source, the count at which its messages are in hand too: that of the point, else a later one, else an earlier one. */
+export function placesAmidBacklog(point: FaultPoint, baseline: Baseline): number[] {
   const { nth: planned = 1 } = point;
   const service = baseline.services.find(({ name }) => name === point.service);
-  if (service === undefined) return undefined;
+  if (service === undefined) return [];
   const [isAmid, ends] = [backlogRule(service.steps), endsIn(service.steps)];
   // The message that begins a backlog has arrived alone.
   const amid = countedBy(point, service, baseline.streams).flatMap((step, at) =>
@@ -75,16 +76,16 @@ export function placeAmidBacklog(point: FaultPoint, baseline: Baseline): number 
     amid.filter((nth) => nth < planned),
   ];
   const places = [...new Set([planned, ...later])].slice(0, PLACES_MAX);
-  let nearly: number | undefined;
-  for (const nth of [...places, ...new Set(earlier.slice(-PLACES_MAX))]) {
+  const found = [...places, ...new Set(earlier.slice(-PLACES_MAX))].flatMap((nth) => {
     const struck = inputAt({ ...point, nth }, service, baseline.streams);
-    if (struck === undefined || pathSuffix(ends.get(deliveryKey(struck)) ?? struck) !== '')
-      continue;
-    const others = inHandWith({ ...point, nth }, baseline);
-    if (others.some(({ isWaiting }) => isWaiting)) return nth;
-    if (others.length > 0) nearly ??= nth;
-  }
-  return nearly;
+    const isUsual = struck && pathSuffix(ends.get(deliveryKey(struck)) ?? struck) === '';
+    return isUsual ? inHandWith({ ...point, nth }, baseline).map((each) => ({ ...each, nth })) : [];
+  });
+  const bests = Array.from(
+    groupBy(found, ({ source }) => source).values(),
+    (own) => (own.find(({ isWaiting }) => isWaiting) ?? own[0]!).nth,
+  );
+  return [...new Set(bests)];
 }
 
 /** Tells whether an instance had several messages in hand at a time, of which a later one would be missed. */

@@ -4,7 +4,7 @@ import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
-import { backlogRule, placeAmidBacklog } from './backlog.js';
+import { backlogRule, placesAmidBacklog } from './backlog.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { betweenMessages } from './between-messages.js';
 import { longHangMs } from './effects/hang.js';
@@ -502,7 +502,10 @@ function kindPoints(
     const isMet = loaded && usual.every(({ own }) => own.some((each) => fits(each, loaded)));
     const hold = sentByTest > 1 && { hold: sentByTest };
     const where = { service: service.name, ...source, nth: typical.nth };
-    const nth = placeAmidBacklog({ fault: 'dependencyOutage', ...where }, baseline) ?? typical.nth;
+    const [nth = typical.nth] = placesAmidBacklog(
+      { fault: 'dependencyOutage', ...where },
+      baseline,
+    );
     const points: (Point | false)[] = [
       (isLater || isMet !== true) &&
         mayPileUp &&
