@@ -143,6 +143,7 @@ export class ConsumerProbes {
         this.#worker.dueMistakes = ['the ack wait'];
         await this.#untilDelivered(publish());
         this.#worker.dueMistakes = [];
+        await passes(waitMs / 4, signal);
       },
       isStored,
     });

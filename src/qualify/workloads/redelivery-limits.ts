@@ -1,7 +1,6 @@
 /**
  * A consumer delivers a message no more often than `max_deliver`, and not again before its ack wait
- * is over, except after a nak. To reach that limit, the worker gives up two messages after the faults. It refuses each
- * delivery of one, and of the other each but the first and the last, which it ignores.
+ * is over, except after a nak. To reach that limit, the worker gives up three messages after the faults.
  */
 import { counted, grouped } from '../../base/text.js';
 import { poll } from '../../io/waits.js';
@@ -33,9 +32,18 @@ const UNTIL_USED_UP = { withinMs: 5_000 + WAIT_NS_MAX / 1e6, everyMs: 5 };
 /** A further delivery would have come by then. */
 const WATCHED = { withinMs: 2 * PULL_MS + WAIT_NS_MAX / 1e6, everyMs: 5 };
 
+/** What the first and the last delivery of a message get, and where it has an open neighbour. The others get a nak. */
+const WAYS = [
+  // The neighbour has to outlast it.
+  { first: 'a nak', last: 'a nak', neighbour: 'before' },
+  { first: 'the ack wait', last: 'the ack wait', neighbour: 'behind' },
+  // The ack of the neighbour moves the floor, which must not reset the count.
+  { first: 'a nak', last: 'the ack wait', neighbour: 'before' },
+] as const;
+type Way = (typeof WAYS)[number];
+
 interface GivenUp {
-  /** What the first and the last delivery get. */
-  readonly end: Cause;
+  readonly way: Way;
   message?: Published;
   seq?: number;
   deliveries: number;
@@ -47,7 +55,7 @@ interface Messages {
   readonly publish: () => Promise<Published>;
   /** One that the worker acknowledges. */
   readonly publishOther: () => Promise<unknown>;
-  /** One whose first delivery it ignores. Resolves when that has come. */
+  /** One whose first delivery it ignores. Resolves in the first half of that ack wait. */
   readonly publishOpen: () => Promise<unknown>;
   readonly isStored: (message: Published) => Promise<boolean>;
 }
@@ -62,7 +70,7 @@ interface Refusal {
 type Numbers = Pick<Delivery, 'seq' | 'attempt'> & Partial<Pick<Delivery, 'deliverySeq'>>;
 
 export class RedeliveryLimits {
-  /** Whether both messages were used up, and stayed in the stream while they were watched. */
+  /** Whether all those messages were used up, and stayed in the stream while they were watched. */
   isReached = false;
   readonly #maxDeliver: number;
   readonly #givenUp: GivenUp[] = [];
@@ -95,7 +103,8 @@ export class RedeliveryLimits {
       this.#tooOften.add(seq);
     if (own === undefined || this.#tooOften.has(seq)) return undefined;
     own.isUsedUp ||= attempt === this.#maxDeliver;
-    return attempt < this.#maxDeliver && !isFirst ? 'a nak' : own.end;
+    if (isFirst) return own.way.first;
+    return attempt < this.#maxDeliver ? 'a nak' : own.way.last;
   }
 
   #noteReturn(message: Published, { seq, attempt = 1, deliverySeq = 0 }: Numbers): void {
@@ -153,11 +162,11 @@ export class RedeliveryLimits {
 
   async reach(messages: Messages): Promise<void> {
     if (this.#maxDeliver > DELIVERIES_MAX) return;
-    for (const end of ['a nak', 'the ack wait'] as const) {
-      let own = await this.#giveUp(end, messages);
+    for (const way of WAYS) {
+      let own = await this.#giveUp(way, messages);
       for (let inRow = 1; own.deliveries > this.#maxDeliver && this.#tooOften.size === 0; inRow++) {
         if (inRow === MISCOUNTED) this.#tooOften.add(own.seq!);
-        else own = await this.#giveUp(end, messages);
+        else own = await this.#giveUp(way, messages);
       }
       if (!own.isUsedUp || !(await messages.isStored(own.message!))) return;
     }
@@ -188,11 +197,10 @@ export class RedeliveryLimits {
     return this.#naks.filter(({ isCalm }) => isCalm);
   }
 
-  async #giveUp(end: Cause, { publish, publishOther, publishOpen }: Messages): Promise<GivenUp> {
-    // An earlier one has to outlast it. Or its ack moves the floor, which must not reset the count.
-    await publishOpen();
+  async #giveUp(way: Way, { publish, publishOther, publishOpen }: Messages): Promise<GivenUp> {
+    if (way.neighbour === 'before') await publishOpen();
     const isRefuted = (): boolean => this.#tooOften.size > 0;
-    const own: GivenUp = { end, deliveries: 0, isUsedUp: false };
+    const own: GivenUp = { way, deliveries: 0, isUsedUp: false };
     this.#givenUp.push(own);
     const { seq } = await publish();
     await poll(UNTIL_USED_UP, () => seq === null || own.isUsedUp || isRefuted());
@@ -202,8 +210,7 @@ export class RedeliveryLimits {
     }
     // The ack of another message must not make the consumer forget its count.
     await publishOther();
-    // A later one has to outlast it, too.
-    if (end === 'the ack wait') await publishOpen();
+    if (way.neighbour === 'behind') await publishOpen();
     await poll(WATCHED, isRefuted);
     return own;
   }

@@ -119,7 +119,7 @@ it.each<[miscounted: number, parts: string[]]>([
   expect(partsOf(limits)).toEqual(parts);
 });
 
-it('each message is given up behind an open one, and the second also before one', async () => {
+it('each message is given up beside an open one', async () => {
   const [limits, ledger] = [new RedeliveryLimits(1), new Ledger(0)];
   const order: string[] = [];
   const publish = (): Promise<Published> => {
@@ -129,7 +129,7 @@ it('each message is given up behind an open one, and the second also before one'
   };
   const publishOpen = (): Promise<unknown> => Promise.resolve(order.push('open'));
   await limits.reach({ ...messagesOf(publish, true), publishOpen });
-  expect(order).toEqual(['open', 'a nak', 'open', 'the ack wait', 'open']);
+  expect(order).toEqual(['open', 'a nak', 'the ack wait', 'open', 'open', 'a nak']);
 });
 
 it('a server that forgets its count at the ack of another message is refuted', async () => {
