@@ -47,10 +47,7 @@ function edgesOf(filter: string): string[] {
   const others = tokens.flatMap((token, at) => {
     if (isWildcard(token)) return [];
     const upper = token.toUpperCase();
-    const ofLast = [
-      [...token].slice(0, -1).join(''),
-      upper === token ? token.toLowerCase() : upper,
-    ];
+    const ofLast = [token.replace(/.$/u, ''), upper === token ? token.toLowerCase() : upper];
     return [`${token}x`, ...(at === last ? ofLast : [])]
       .filter((word) => word !== '' && !isWildcard(word))
       .map((word) => tokens.with(at, word));

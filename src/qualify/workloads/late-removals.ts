@@ -139,7 +139,7 @@ export class LateRemovals {
     const purged = [subject, ...below].filter((each) => matches(filter, each));
     if (purged.length === 0) return;
     const room = minOf(configs().map((config) => limitOf(config, 'max_msgs_per_subject')));
-    const length = (form === 'keep' && WITH_KEPT.find((count) => count <= room)) || 2;
+    const length = (form === 'keep' ? WITH_KEPT : []).find((count) => count <= room) ?? 2;
     const keep = form === 'keep' ? Math.min(KEPT, length - 1) : 0;
     const longer = ownSubject(configs()[0]!, `${token}x`)!;
     const seqs: number[] = [];

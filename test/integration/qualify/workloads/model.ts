@@ -403,7 +403,7 @@ export class Model {
     }
     const ttl = header('TTL');
     const lifeMs =
-      (this.#has('ignores the unit of a TTL') ? 1_000 * Number.parseInt(ttl) : ttlMs(ttl)) ||
+      (this.#has('ignores the unit of a TTL') ? 1_000 * Number.parseInt(ttl) : (ttlMs(ttl) ?? 0)) ||
       Infinity;
     const isEarly = lifeMs > 1e6 && lifeMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : lifeMs);
@@ -439,7 +439,8 @@ export class Model {
       (id === 'id-0' && this.#has('keeps its first id for ever')) ||
       (id === 'id-1' && this.#has('keeps its second id for ever'));
     const isInWindow = Date.now() < known.atMs + windowMs;
-    if (isInWindow && this.#has('renews a window with each duplicate')) known.atMs = Date.now();
+    if (isInWindow && this.#has('renews a window with each duplicate'))
+      this.#ids.set(id, { ...known, atMs: Date.now() });
     return isInWindow || isKept() || this.#has('keeps ids for ever');
   }
 
