@@ -1306,7 +1306,7 @@ describe('a backlog', () => {
       ackedMs,
     });
     const own = [at(0, 20), at(1, 40), at(2, 60), at(3, 80), at(200, 220), at(400, 420)];
-    const other = stepsOf([at(199, 240)]).map((step) => ({
+    const other = stepsOf([at(201, 240)]).map((step) => ({
       ...step,
       consumer: 'mail',
       label: 'seq 7 of IN',

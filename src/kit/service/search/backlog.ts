@@ -67,16 +67,16 @@ export function placesAmidBacklog(point: FaultPoint, baseline: Baseline): number
   const service = baseline.services.find(({ name }) => name === point.service);
   if (service === undefined) return [];
   const [isAmid, ends] = [backlogRule(service.steps), endsIn(service.steps)];
-  // The message that begins a backlog has arrived alone.
+  // A message can arrive alone, and get company before its end.
   const amid = countedBy(point, service, baseline.streams).flatMap((step, at) =>
-    isAmid(step) ? [at, at + 1] : [],
+    isAmid(step, ends.get(deliveryKey(step))?.atMs) ? at + 1 : [],
   );
   const [later, earlier] = [
     amid.filter((nth) => nth > planned),
     amid.filter((nth) => nth < planned),
   ];
-  const places = [...new Set([planned, ...later])].slice(0, PLACES_MAX);
-  const found = [...places, ...new Set(earlier.slice(-PLACES_MAX))].flatMap((nth) => {
+  const places = [planned, ...later.slice(0, PLACES_MAX)];
+  const found = [...places, ...earlier.slice(-PLACES_MAX)].flatMap((nth) => {
     const struck = inputAt({ ...point, nth }, service, baseline.streams);
     const isUsual = struck && pathSuffix(ends.get(deliveryKey(struck)) ?? struck) === '';
     return isUsual ? inHandWith({ ...point, nth }, baseline).map((each) => ({ ...each, nth })) : [];
@@ -88,10 +88,10 @@ export function placesAmidBacklog(point: FaultPoint, baseline: Baseline): number
   return [...new Set(bests)];
 }
 
-/** Tells whether an instance had several messages in hand at a time, of which a later one would be missed. */
+/** Tells whether an instance had several messages in hand at a time or up to another, of which a later one would be missed. */
 export function backlogRule(
   steps: readonly TimedStep[],
-): (moment: Pick<TimedStep, 'service' | 'atMs'>) => boolean {
+): (moment: Pick<TimedStep, 'service' | 'atMs'>, untilMs?: number) => boolean {
   const ends = steps.filter(({ handling }) => handling !== undefined);
   const spans = [...groupBy(ends, ({ service }) => service).values()].flatMap((own) => {
     let busyUntilMs = -Infinity;
@@ -104,8 +104,10 @@ export function backlogRule(
         return fromMs < untilMs && !mayShowNoHarm(end) ? { service, fromMs, untilMs } : [];
       });
   });
-  return ({ service, atMs }) =>
-    spans.some((span) => span.service === service && span.fromMs <= atMs && atMs < span.untilMs);
+  return ({ service, atMs }, untilMs = atMs) =>
+    spans.some(
+      (span) => span.service === service && span.fromMs <= untilMs && atMs <= span.untilMs,
+    );
 }
 
 /**
