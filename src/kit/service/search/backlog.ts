@@ -1,5 +1,5 @@
 /** A fault can harm the messages that wait in a service behind the one in work, or that it handles beside that. Those that a trial holds back never get there. */
-import { groupBy } from '../../../base/collections.js';
+import { groupBy, pushAll } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
@@ -28,24 +28,24 @@ export function backlogGoals(
     return isInHandler && hold === undefined && goal.path === undefined;
   });
   const needsTheLast = NEED_THE_LAST.includes(fault);
+  const numberOf = numbersOf(baseline.services, baseline.sends);
   const backlogsOf = (goal: Goal, isPlanned: boolean) => {
     const point = pointOf(goal);
     const { hold = baseline.sentByTest } = withHold(point, baseline);
-    return inHandWith(point, baseline).map(({ source, number, isWaiting }) => ({
+    const isSent = (step: TimedStep): boolean => (numberOf(step) ?? 0) < hold;
+    return inHandWith(point, baseline).map(({ source, both, isWaiting }) => ({
       goal,
       key: fault === 'refusePublish' ? `${source} ${point.subject ?? ''}` : source,
       isWaiting,
-      isMet: isPlanned && (baseline.sentByTest < 2 || (number < hold && !needsTheLast)),
+      isMet: isPlanned && (baseline.sentByTest < 2 || (!needsTheLast && both.every(isSent))),
     }));
   };
   const bySite = groupBy(usual, ({ points: [point] }) =>
     JSON.stringify([point!.service, point!.stream, point!.consumer, point!.subject]),
   );
-  const moved = [...bySite.values()].flatMap(([goal]) => {
-    return placesAmidBacklog(pointOf(goal!), baseline).flatMap((nth) =>
-      goalsWith({ nth }, [goal!]),
-    );
-  });
+  const moved = [...bySite.values()].flatMap(([goal]) =>
+    placesAmidBacklog(pointOf(goal!), baseline).flatMap((nth) => goalsWith({ nth }, [goal!])),
+  );
   const all = [
     ...usual.flatMap((goal) => backlogsOf(goal, true)),
     ...moved.flatMap((goal) => backlogsOf(goal, false)),
@@ -75,12 +75,17 @@ export function placesAmidBacklog(point: FaultPoint, baseline: Baseline): number
     amid.filter((nth) => nth > planned),
     amid.filter((nth) => nth < planned),
   ];
-  const places = [planned, ...later.slice(0, PLACES_MAX)];
-  const found = [...places, ...earlier.slice(-PLACES_MAX)].flatMap((nth) => {
+  const foundAt = (nth: number) => {
     const struck = inputAt({ ...point, nth }, service, baseline.streams);
     const isUsual = struck && pathSuffix(ends.get(deliveryKey(struck)) ?? struck) === '';
     return isUsual ? inHandWith({ ...point, nth }, baseline).map((each) => ({ ...each, nth })) : [];
-  });
+  };
+  const { size: sources } = new Set(inputsIn(service.steps).map(sourceKey));
+  const found: ReturnType<typeof foundAt> = [];
+  for (const nth of [planned, ...later.slice(0, PLACES_MAX), ...earlier.slice(-PLACES_MAX)]) {
+    pushAll(found, foundAt(nth));
+    if (sources === 1 && found.at(-1)?.isWaiting === true) break;
+  }
   const bests = Array.from(
     groupBy(found, ({ source }) => source).values(),
     (own) => (own.find(({ isWaiting }) => isWaiting) ?? own[0]!).nth,
@@ -112,13 +117,12 @@ export function backlogRule(
 
 /**
  * What was in hand with the message of the point in the trial without a fault: the next of its own source,
- * and the first of each other one. `number` is the last of the test's messages that this is known to take, or 0.
- * `isWaiting`: it had come by the frame of the point, or by the middle of its handler.
+ * and the first of each other one. `isWaiting`: it had come by the frame of the point, or by the middle of its handler.
  */
 function inHandWith(
   point: FaultPoint,
-  { services, streams, sends }: Baseline,
-): { source: string; number: number; isWaiting: boolean }[] {
+  { services, streams }: Baseline,
+): { source: string; both: TimedStep[]; isWaiting: boolean }[] {
   const service = services.find(({ name }) => name === point.service);
   const struck = service && inputAt(point, service, streams);
   if (struck === undefined) return [];
@@ -126,7 +130,6 @@ function inHandWith(
   const own = steps.filter((step) => sourceKey(step) === sourceKey(struck));
   const [input, end] = own.filter((step) => deliveryKey(step) === deliveryKey(struck));
   if (end === undefined) return [];
-  const numberOf = numbersOf(services, sends);
   const endOf = endsIn(own);
   const next = inputsIn(own.slice(own.indexOf(input!) + 1, own.indexOf(end))).find(
     (step) => !mayShowNoHarm(endOf.get(deliveryKey(step)) ?? step),
@@ -143,7 +146,6 @@ function inHandWith(
   return [next, ...beside].flatMap((other) => {
     if (other === undefined) return [];
     const source = `${name} ${sourceKey(struck)} ${sourceKey(other)}`;
-    const number = Math.max(numberOf(other) ?? 0, numberOf(input!) ?? 0);
-    return { source, number, isWaiting: other.atMs <= struckMs };
+    return { source, both: [input!, other], isWaiting: other.atMs <= struckMs };
   });
 }
