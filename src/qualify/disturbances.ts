@@ -20,6 +20,9 @@ const WRITES_WITHIN_MS = 2_000;
 /** A fault is recorded within this time after it has taken effect. */
 const SEEN_WITHIN_MS = 2_000;
 
+/** The deliveries that have waited for a commit come within this time after it. */
+const COMMITTED_WITHIN_MS = 3_000;
+
 /** A fault may act this long before it is seen to, and elections go on for this long after it. */
 export const UNSETTLED_MS = { before: 15_000, after: 20_000 };
 
@@ -78,6 +81,7 @@ export class Disturbances {
   readonly #holds = new Map<string, Span>();
   readonly #upsets = new Map<string, Upset>();
   readonly #attempts: Span[] = [];
+  readonly #slow: Span[] = [];
 
   /** The partitions that are in effect. */
   readonly partitions = new Set<string>();
@@ -120,6 +124,19 @@ export class Disturbances {
   get hadSlowAttempt(): boolean {
     return this.#attempts.some(({ fromMs, untilMs }) => untilMs - fromMs > UNSETTLED_MS.after);
   }
+
+  /** The group of a consumer can have been slow to commit in this time, with or without a fault. */
+  slow(span: Span): void {
+    const latest = this.#slow.at(-1);
+    if (latest !== undefined && span.fromMs <= latest.untilMs) latest.untilMs = span.untilMs;
+    else this.#slow.push({ ...span });
+  }
+
+  /** Whether that can have lost a delivery between these times. */
+  readonly isSlow = (fromMs: number, untilMs: number): boolean =>
+    this.#slow.some(
+      (span) => span.fromMs <= untilMs && fromMs <= span.untilMs + COMMITTED_WITHIN_MS,
+    );
 
   /** A fault begins to keep what is sent, and delivers it when it ends. */
   hold(id: string, fromMs: number): void {

@@ -40,6 +40,7 @@ import { judgeStreams } from './judge.js';
 import { foundInStore } from './ledger.js';
 import { removesMessages } from './limits.js';
 import { untestedInOutages } from './outages.js';
+import { watchCommits } from './slow-commits.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
@@ -182,6 +183,8 @@ export class Runner {
     for (const client of [clients.admin, reader])
       if (client !== null) entrances.follow(client.connection);
     for (const consumer of consumers) void consumer.worker.serve(reader!, signal);
+    if (consumers.length > 0 && servers.length > 1)
+      void watchCommits(servers, disturbances, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     await monitor.refresh();
     for (const { name, watch } of tailed)

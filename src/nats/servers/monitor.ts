@@ -32,6 +32,13 @@ export interface SeenGroup {
   readonly term: number;
 }
 
+export interface GroupProgress extends SeenGroup {
+  readonly name: string;
+  /** The indexes of the last entry of its log, and of the last one that it has applied. */
+  readonly proposed: number;
+  readonly applied: number;
+}
+
 /** `missing`: it answers, and has no such stream. Null: it is down, frozen or too busy to answer. */
 export async function streamOn(
   server: NatsServer,
@@ -90,7 +97,21 @@ export async function groupOn(
 ): Promise<SeenGroup | null> {
   const answer = await server.monitor<Json>(`raftz?acc=${account}&group=${name}`).catch(() => null);
   const group = objectOf(answer?.[account])[name];
-  return isObject(group) ? { role: roleOf(group['state']), term: numberOf(group['term']) } : null;
+  return isObject(group) ? placeIn(group) : null;
+}
+
+/** The groups of its replicated consumers. None if it does not answer, or is too old to report them. */
+export async function consumerGroupsOn(
+  server: NatsServer,
+  account: string,
+): Promise<GroupProgress[]> {
+  const answer = await server.monitor<Json>(`raftz?acc=${account}`).catch(() => null);
+  return Object.entries(objectOf(answer?.[account])).flatMap(([name, group]) => {
+    // Upstream: jetstream_cluster.go, groupNameForConsumer.
+    if (!name.startsWith('C-') || !isObject(group)) return [];
+    const [proposed, applied] = [numberOf(group['pindex']), numberOf(group['applied'])];
+    return { ...placeIn(group), name, proposed, applied };
+  });
 }
 
 /** Finds a stream in a server's page about JetStream. */
@@ -123,6 +144,10 @@ export function seenOf(stream: Json): SeenStream {
     // A consumer that was recreated under the same name counts as a new one.
     hiddenConsumers: consumers.map((each) => `${String(each['name'])} ${String(each['created'])}`),
   };
+}
+
+function placeIn(group: Json): SeenGroup {
+  return { role: roleOf(group['state']), term: numberOf(group['term']) };
 }
 
 function roleOf(state: unknown): SeenGroup['role'] {

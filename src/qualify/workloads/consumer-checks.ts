@@ -2,7 +2,7 @@
  * Judges a tested consumer. After the faults every replica has it. It delivers each message of its stream
  * until the worker has acknowledged it, and then has no work left.
  */
-import { getOrInsert, maxOf, minOf, sumOf } from '../../base/collections.js';
+import { getOrInsert, maxOf, sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
@@ -123,7 +123,7 @@ export class ConsumerChecks {
           removedMs(seq)
       );
     });
-    if (missed.length === 0 || this.#mayBeUsedUp(missed)) return [];
+    if (missed.length === 0 || this.#worker.mayBeUsedUp(missed)) return [];
     const what = `${counted(missed.length, 'message')} that its stream then held`;
     const text = `${this.#settings.title} went on without ${what}, from ${grouped(seqOf(missed[0]!)!)}`;
     return [this.#skipped(missed, text)];
@@ -142,11 +142,7 @@ export class ConsumerChecks {
 
   /** Redeliveries make up for them, but each has cost an ack wait, and one of `max_deliver`. */
   #dropped(): Obstacle[] {
-    const { isUpset, overMs } = this.#context.disturbances;
-    const isCalm = (fromMs: number, untilMs: number): boolean =>
-      (overMs > 0 && fromMs >= overMs) || !isUpset(fromMs, untilMs);
-    const numbered = this.#settings.isSteady ? this.#worker.passes.gaps(isCalm) : [];
-    const gaps = [...numbered, ...this.#worker.passes.unsent(isCalm)];
+    const gaps = this.#worker.gapsInCalms({ isSlow: false });
     const count = sumOf(gaps, (each) => each);
     if (gaps.length < DROPPED_MIN.gaps || count < DROPPED_MIN.deliveries) return [];
     const text = `${this.#settings.title} counted ${grouped(count)} deliveries that never came, and no fault explains that`;
@@ -171,22 +167,6 @@ export class ConsumerChecks {
     return [...held].flatMap(([seq, message]) =>
       message && this.#worker.isOwed(message) ? seq : [],
     );
-  }
-
-  /** Whether faults, or an ack wait that is shorter than a commit, can have lost all the deliveries that these messages had left. */
-  #mayBeUsedUp(messages: readonly Published[], reported?: number): boolean {
-    if (!this.#settings.limitsDeliveries) return false;
-    const { isUpset } = this.#context.disturbances;
-    const isSteady = this.#settings.isSteady;
-    return [messages, messages.filter((each) => this.#worker.isAfterFaults(each))].every((some) => {
-      const firstMs = minOf(some.map(({ sentMs }) => sentMs));
-      const counts = (fromMs: number, untilMs: number): boolean =>
-        untilMs >= firstMs && (!isSteady || isUpset(fromMs, untilMs));
-      return (
-        sumOf(some, (message) => this.#worker.left(message)) <=
-        this.#worker.passes.lost(counts, reported)
-      );
-    });
   }
 
   async #open(held: Seen['held'], info: Json): Promise<Obstacle | null> {
@@ -293,7 +273,7 @@ export class ConsumerChecks {
     if (seq === null) return null;
     const stored = owed.slice(owed.indexOf(seq)).map((each) => held.get(each)!);
     const { lastDeliverySeq } = stateOf(info);
-    if (isIdle && this.#mayBeUsedUp(stored, lastDeliverySeq)) return null;
+    if (isIdle && this.#worker.mayBeUsedUp(stored, lastDeliverySeq)) return null;
     this.#idleSinceMs = idleSinceMs;
     const amount = stored.length;
     const lacks = `${counted(amount, 'message')}, from ${grouped(seq)}`;

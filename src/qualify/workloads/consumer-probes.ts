@@ -6,6 +6,7 @@ import { originsOf } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
 import type { Obstacle } from '../symptoms.js';
 import { WAIT_NS_MAX } from './consumer-config.js';
+import { stateOf } from './consumer-replicas.js';
 import type { ConsumerSettings } from './consumer-settings.js';
 import type { Probe } from './long-pull.js';
 import { FOR_THE_DELIVERY, probesOf, subjectsFor, type Probing } from './probes.js';
@@ -55,7 +56,8 @@ export class ConsumerProbes {
     if (message === null || !this.#settings.hasSpareDelivery) return null;
     const seq = this.#worker.deliveries.seqs.get(message)!;
     const hasReturned = await poll(FOR_A_REDELIVERY, () => !this.#worker.isOwed(message));
-    if (hasReturned || !(await this.#isHeld(seq))) return null;
+    if (hasReturned || !(await this.#isHeld(seq)) || (await this.#mayBeUsedUp([message])))
+      return null;
     const text = `${this.#settings.title} has not delivered ${grouped(seq)} again, which was open at its update`;
     return {
       symptom: 'undelivered',
@@ -148,7 +150,8 @@ export class ConsumerProbes {
       isStored,
     });
     const delivered = (): number => this.#worker.deliveries.messages;
-    await this.#worker.pendingLimit.reach({ ...rules, publish, isStored, delivered }, signal);
+    const plan = { ...rules, publish, isStored, delivered, mayBeUsedUp: this.#mayBeUsedUp };
+    await this.#worker.pendingLimit.reach(plan, signal);
     this.#worker.dueMistakes = due;
   }
 
@@ -199,6 +202,12 @@ export class ConsumerProbes {
       !mayHaveReachedLimits()
     );
   }
+
+  readonly #mayBeUsedUp = async (messages: readonly Published[]): Promise<boolean> => {
+    const { admin, stream } = this.#context;
+    const info = await admin.consumerInfo(stream, this.#settings.plan.name).catch(() => ({}));
+    return this.#worker.mayBeUsedUp(messages, stateOf(info).lastDeliverySeq);
+  };
 
   /** Whether its stream gives the message of this sequence now. */
   async #isHeld(seq: number): Promise<boolean> {

@@ -41,6 +41,8 @@ export interface CrowdRules {
   /** The ack wait. */
   readonly waitMs: number;
   readonly isStored: (message: Published) => Promise<boolean>;
+  /** Whether the deliveries that these had left can have been lost. */
+  readonly mayBeUsedUp: (messages: readonly Published[]) => Promise<boolean>;
   /** How many different messages the worker has got in the whole run. */
   readonly delivered: () => number;
 }
@@ -53,7 +55,7 @@ export interface Lack {
 export class Crowd {
   /** Whether a message has had all the redeliveries that are awaited. */
   hasReturned = false;
-  /** The messages that were sent, less those that the stream was found to lack. */
+  /** The messages that were sent, less those that the stream was found to lack, or that can be used up. */
   readonly #stored: Set<Published>;
   readonly #delayed: ReadonlyMap<Published, Delayed>;
   readonly #rules: CrowdRules;
@@ -138,7 +140,7 @@ export class Crowd {
     }
   }
 
-  /** Waits until each of them has come or is gone. Returns how many are left. */
+  /** Waits until each of them has come, is gone or can be used up. Returns how many are left. */
   async #stillOwed(owed: () => readonly Published[], signal: AbortSignal): Promise<number> {
     const left = (): Published[] => owed().filter((each) => this.#stored.has(each));
     const isOver = async (): Promise<boolean> => {
@@ -148,6 +150,10 @@ export class Crowd {
       }
       return true;
     };
-    return (await poll(FOR_A_DELIVERY, isOver)) ? 0 : left().length;
+    if (await poll(FOR_A_DELIVERY, isOver)) return 0;
+    const lacking = left();
+    if (!(await this.#rules.mayBeUsedUp(lacking))) return lacking.length;
+    for (const message of lacking) this.#stored.delete(message);
+    return 0;
   }
 }

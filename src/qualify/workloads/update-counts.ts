@@ -19,6 +19,9 @@ interface Counted {
 
 export class UpdateCounts {
   #counted: Counted | null = null;
+  #updates = 0;
+  /** At how many of them a count has gone on. */
+  #kept = 0;
   /** The sequences whose third delivery had no higher count than the second. */
   readonly #reset: number[] = [];
 
@@ -27,13 +30,15 @@ export class UpdateCounts {
     return this.#counted !== null && this.#counted.attempt === undefined;
   }
 
+  /** Whether the count was not seen to go on at each update. */
   get hasDoubt(): boolean {
-    return this.#reset.length > 0;
+    return this.#kept < this.#updates;
   }
 
   /** It takes the next message that comes. */
   begin(): void {
     this.#counted = {};
+    this.#updates++;
   }
 
   /** If none has come, a later one is left to the other checks. */
@@ -56,6 +61,7 @@ export class UpdateCounts {
       return 'the ack wait';
     }
     if (attempt <= counted.attempt) this.#reset.push(seq);
+    else this.#kept++;
     this.#counted = null;
     return undefined;
   }

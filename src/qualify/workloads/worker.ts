@@ -1,5 +1,5 @@
 /** The worker of a tested consumer. It acknowledges, refuses and ignores its messages, and keeps a record of them. */
-import { minOf } from '../../base/collections.js';
+import { minOf, sumOf } from '../../base/collections.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
@@ -211,6 +211,34 @@ export class Worker {
   /** How many more deliveries `max_deliver` allows, if it got all so far. */
   left(message: Published): number {
     return this.deliveries.left(message, this.settings.maxDeliver);
+  }
+
+  /**
+   * Whether faults, or commits that took longer than an ack wait, can have lost all the deliveries that these messages had left.
+   *
+   * @param reported  the number of the last delivery, if the consumer was asked
+   */
+  mayBeUsedUp(messages: readonly Published[], reported?: number): boolean {
+    const { limitsDeliveries, isSteady } = this.settings;
+    if (!limitsDeliveries) return false;
+    const { isUpset, isSlow } = this.#context.disturbances;
+    return [messages, messages.filter((each) => this.isAfterFaults(each))].every((some) => {
+      const firstMs = minOf(some.map(({ sentMs }) => sentMs));
+      const counts = (fromMs: number, untilMs: number): boolean =>
+        untilMs >= firstMs && (!isSteady || isUpset(fromMs, untilMs) || isSlow(fromMs, untilMs));
+      return sumOf(some, (message) => this.left(message)) <= this.passes.lost(counts, reported);
+    });
+  }
+
+  /** The sizes of the gaps in its deliveries that no fault explains: those in which commits were slow, or the others. */
+  gapsInCalms({ isSlow }: { readonly isSlow: boolean }): number[] {
+    const { disturbances } = this.#context;
+    const { isUpset, overMs } = disturbances;
+    const counts = (fromMs: number, untilMs: number): boolean =>
+      ((overMs > 0 && fromMs >= overMs) || !isUpset(fromMs, untilMs)) &&
+      disturbances.isSlow(fromMs, untilMs) === isSlow;
+    const numbered = this.settings.isSteady ? this.passes.gaps(counts) : [];
+    return [...numbered, ...this.passes.unsent(counts)];
   }
 
   /** A copy, and a stream that has been full, can lose any open message. */

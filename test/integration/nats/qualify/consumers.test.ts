@@ -1,8 +1,11 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
+import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { objectOf, type Json } from '../../../../src/base/json.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../../../src/nats/jetstream/consume.js';
+import { consumerGroupsOn } from '../../../../src/nats/servers/monitor.js';
+import type { NatsServer } from '../../../../src/nats/servers/server.js';
 import { Entrances } from '../../../../src/qualify/entrances.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
 import { renderStreamsRun } from '../../../../src/qualify/report/run.js';
@@ -11,15 +14,26 @@ import { CALM_WORK } from '../../../../src/qualify/untested.js';
 import { ConsumerReplicas } from '../../../../src/qualify/workloads/consumer-replicas.js';
 import { ConsumerProbes } from '../../../../src/qualify/workloads/consumer-probes.js';
 import { CONSUMER_KEY, TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
+import { Crowd } from '../../../../src/qualify/workloads/crowd.js';
 import { LongPull } from '../../../../src/qualify/workloads/long-pull.js';
 import { PendingLimit } from '../../../../src/qualify/workloads/pending-limit.js';
 import { Worker } from '../../../../src/qualify/workloads/worker.js';
+import { ACCOUNT } from '../../../../src/testbed/testbed.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed, SHOWN, type Harm } from './harmed.js';
 
 /** Whether its pull had waited for this long, which a short one cannot. */
 function cameLate({ pulledMs }: Delivery, ms: number): boolean {
   return Date.now() - pulledMs! >= ms;
+}
+
+/** Freezes the followers of the only consumer for three ack waits, as no fault of the run. */
+async function withoutQuorum(servers: readonly NatsServer[]): Promise<void> {
+  const groups = await Promise.all(servers.map((each) => consumerGroupsOn(each, ACCOUNT)));
+  const followers = servers.filter((_, at) => groups[at]![0]!.role !== 'leader');
+  for (const server of followers) server.freeze();
+  await setTimeout(7_000);
+  for (const server of followers) server.thaw();
 }
 
 onServers('consumers of a scenario', () => {
@@ -363,6 +377,29 @@ onServers('consumers of a scenario', () => {
     expect(summary.streams[0]!.symptoms).toMatchObject([
       { symptom: 'skipped', parts: ['delete markers'] },
     ]);
+  });
+
+  it('deliveries that slow commits have used up fail no consumer, and a pass names them', async () => {
+    let servers: readonly NatsServer[] = [];
+    const { firstLack } = Crowd.prototype;
+    let crowds = 0;
+    using _lack = vi.spyOn(Crowd.prototype, 'firstLack').mockImplementation(async function (
+      this: Crowd,
+      signal,
+    ) {
+      // The first one has a single message.
+      if (++crowds === 2) await withoutQuorum(servers);
+      return await firstLack.call(this, signal);
+    });
+    const config = { durable_name: 'books', deliver_subject: 'x', max_deliver: 3, ack_wait: 2e9 };
+    const { summary } = await runHarmed(
+      { streams: [{ config: { name: 'S', num_replicas: 3 }, consumers: [{ config }] }] },
+      undefined,
+      (bed) => ({ servers } = bed.servers),
+    );
+    expect(summary.reasons).toEqual([]);
+    expect(summary.notTested.join()).toContain('redeliveries to an idle worker');
+    expect(summary.notTested.join()).toContain(CALM_WORK);
   });
 
   it.each([1, 2])(

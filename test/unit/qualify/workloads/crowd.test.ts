@@ -13,6 +13,8 @@ interface Model {
   /** It first delivers this many earlier messages, one in each ack wait. */
   readonly backlog?: number;
   readonly isStored?: boolean;
+  /** It has numbered and lost all the deliveries that were left. */
+  readonly isUsedUp?: boolean;
   /** It is so busy with redeliveries that it never rests. */
   readonly isBusy?: boolean;
   /** The worker stands still once. */
@@ -53,7 +55,8 @@ async function judge(model: Model): Promise<string> {
   };
   if (backlog === 0) fill(fills[0]);
   const delivered = (): number => delayed.size - backlog;
-  const rules = { room: ROOM, maxDeliver, waitMs: 2_000, isStored, delivered };
+  const mayBeUsedUp = (): Promise<boolean> => Promise.resolve(model.isUsedUp ?? false);
+  const rules = { room: ROOM, maxDeliver, waitMs: 2_000, isStored, delivered, mayBeUsedUp };
   const crowd = new Crowd(sent, delayed, rules);
   const lack = await crowd.firstLack(new AbortController().signal);
   if (lack !== null) return `${lack.what} ${lack.messages}`;
@@ -79,6 +82,7 @@ it.each<[string, Model, string]>([
   ['has lost some of its room', { fills: [8, 8] }, 'room 7'],
   ['gets no room from an ack out of turn', { fills: [ROOM, 0] }, 'room 5'],
   ['has lost its messages to a limit', { isStored: false, expires: () => false }, 'not tested'],
+  ['has used them up in slow commits', { isUsedUp: true, expires: () => false }, 'not tested'],
   ['never gets to new messages', { fills: [8, 8], isBusy: true }, 'returned'],
   [
     'never gets to them, and pauses once',

@@ -25,9 +25,10 @@ it.each([
   expect(counts.obstacles('books').map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
-it('a message that comes after the update is left alone', () => {
+it('a message that comes after the update is left alone, and leaves a doubt', () => {
   const counts = new UpdateCounts();
   counts.begin();
   counts.end();
   expect(counts.note(new Ledger(0).add('a', 16, 0), { seq: 1, attempt: 1 }, true)).toBeUndefined();
+  expect(counts.hasDoubt).toBe(true);
 });
