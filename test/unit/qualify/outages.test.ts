@@ -83,7 +83,7 @@ function streamOf(
   const consumer = {
     name: 'books',
     settings: { selects: () => true },
-    worker: { deliveries, redeliveries: {} },
+    worker: { deliveries, redeliveries: {}, gapsInCalms: () => [] },
   };
   return {
     name: 'S',

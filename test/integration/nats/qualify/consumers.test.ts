@@ -1,7 +1,7 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
-import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { objectOf, type Json } from '../../../../src/base/json.js';
+import { poll } from '../../../../src/io/waits.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../../../src/nats/jetstream/consume.js';
 import { consumerGroupsOn } from '../../../../src/nats/servers/monitor.js';
@@ -27,13 +27,14 @@ function cameLate({ pulledMs }: Delivery, ms: number): boolean {
   return Date.now() - pulledMs! >= ms;
 }
 
-/** Freezes the followers of the only consumer for three ack waits, as no fault of the run. */
-async function withoutQuorum(servers: readonly NatsServer[]): Promise<void> {
-  const groups = await Promise.all(servers.map((each) => consumerGroupsOn(each, ACCOUNT)));
-  const followers = servers.filter((_, at) => groups[at]![0]!.role !== 'leader');
-  for (const server of followers) server.freeze();
-  await setTimeout(7_000);
-  for (const server of followers) server.thaw();
+/** Freezes the followers of the only consumer until its leader has given up, as no fault of the run. */
+async function loseQuorum(servers: readonly NatsServer[]): Promise<void> {
+  const leads = async (server: NatsServer): Promise<boolean> =>
+    (await consumerGroupsOn(server, ACCOUNT)).some(({ role }) => role === 'leader');
+  const leader = servers[(await Promise.all(servers.map(leads))).indexOf(true)]!;
+  const thaws = servers.filter((each) => each !== leader).map((each) => each.freeze());
+  await poll({ withinMs: 60_000, everyMs: 100 }, async () => !(await leads(leader)));
+  for (const thaw of thaws) thaw();
 }
 
 onServers('consumers of a scenario', () => {
@@ -388,7 +389,7 @@ onServers('consumers of a scenario', () => {
       signal,
     ) {
       // The first one has a single message.
-      if (++crowds === 2) await withoutQuorum(servers);
+      if (++crowds === 2) await loseQuorum(servers);
       return await firstLack.call(this, signal);
     });
     const config = { durable_name: 'books', deliver_subject: 'x', max_deliver: 3, ack_wait: 2e9 };

@@ -29,6 +29,7 @@ it('a consumer that takes a redelivery for room exceeds its limit', async () => 
       publish,
       isStored,
       delivered: () => 0,
+      mayBeUsedUp: () => Promise.resolve(false),
     },
     new AbortController().signal,
   );
@@ -69,6 +70,7 @@ it('messages that all came again were pending together, also under a low max_del
     waitMs: 1_000,
     pendingMs: 0,
     delivered: () => 0,
+    mayBeUsedUp: () => Promise.resolve(false),
   };
   const isStored = (): Promise<boolean> => Promise.resolve(false);
   await limit.reach({ ...rules, publish, isStored }, new AbortController().signal);
