@@ -21,6 +21,7 @@ const FLAGS = [
   'amidMessages',
   'sameInstance',
   'dueAtStart',
+  'amidNewer',
   'refusedFirst',
   'staysOpen',
   'orderly',
@@ -114,6 +115,11 @@ export function checkPoint(point: FaultPoint): void {
     throw ruleError(
       'arm',
       'dueAtStart needs a random kill, or one before an ack, a term, a reply or a publish',
+    );
+  if (point.amidNewer === true && !(['killBeforeAck', 'randomKill'].includes(fault) && point.hold))
+    throw ruleError(
+      'arm',
+      "amidNewer needs fault: 'killBeforeAck' or 'randomKill', and a hold, such as hold: 2",
     );
   if (point.refusedFirst === true && (fault !== 'killBeforePublish' || point.dueAtStart === true))
     throw ruleError('arm', "refusedFirst needs fault: 'killBeforePublish', without dueAtStart");

@@ -358,6 +358,7 @@ export class ArmedFault {
   #onStep(step: TimedStep): void {
     this.recovery.add(step);
     this.circumstances.add(step);
+    this.#help.add(step);
     if (this.#state === 'injecting') this.#seeStep?.(step);
     if (this.isReached) this.#latecomers.add(step, () => this.#leftBehind);
     // A heartbeat would never let the services look idle.
@@ -366,8 +367,8 @@ export class ArmedFault {
 
   /** The messages that a kill has left, and that later ones are to overtake. */
   get #leftBehind(): Step[] {
-    const { fault, dueAtStart = false } = this.#point;
-    if (this.#expected === null || dueAtStart || !leavesMessage(fault)) return [];
+    const { fault, dueAtStart = false, amidNewer = false } = this.#point;
+    if (this.#expected === null || dueAtStart || amidNewer || !leavesMessage(fault)) return [];
     return [...this.circumstances.inHand, ...(this.step === null ? [] : [this.step])];
   }
 

@@ -8,6 +8,7 @@ import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
 import { isDurable, listConsumers, type ListedConsumer } from '../../../testbed/client.js';
+import type { Step } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { DEFAULT_ACK_WAIT_MS, type ConsumerRecord } from '../records.js';
 import type { Service } from '../service.js';
@@ -40,6 +41,8 @@ export interface RedeliveryRules {
   readonly isAmidFault: () => boolean;
   /** Whether a consumer of this stream has to do without help for now. */
   readonly isOnItsOwn: (stream: string, isCumulative: boolean) => boolean;
+  /** Calls `ask` when the server is to hear of a message: at once, or later. */
+  readonly schedule: (message: Pick<Step, 'stream' | 'consumer' | 'seq'>, ask: () => void) => void;
   /** Told of a consumer that is helped although newer messages wait for it. */
   readonly onBacklog: (consumer: ListedConsumer) => void;
   /** Told of each wait that it cuts short. */
@@ -62,6 +65,7 @@ export async function redeliverEarly(
     isFed,
     isAmidFault,
     isOnItsOwn,
+    schedule,
     onBacklog,
     onHastened,
     onWait,
@@ -138,7 +142,8 @@ export async function redeliverEarly(
         onHastened(wait.ms);
         askedMs.set(key, Date.now());
         // The server ignores a sequence that is not pending. Upstream: consumer.go, processNak.
-        admin.connection.publish(`$JS.ACK.${key}.1.${seq}.${deliveries}.0.0`, '-NAK');
+        const subject = `$JS.ACK.${key}.1.${seq}.${deliveries}.0.0`;
+        schedule({ stream, consumer: name, seq }, () => admin.connection.publish(subject, '-NAK'));
       }
     }
   };

@@ -160,7 +160,7 @@ function lose(at: 'ack' | 'term', frame: string, finds: string): SearchFault {
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforeAck: killBeforeEnd(
     'ack',
-    'The service is killed, and its ack is lost. In one more trial (`due at its start`), the message is due again before the service starts. That needs a single instance, and early redeliveries.',
+    'The service is killed, and its ack is lost. In one more trial (`due at its start`), the message is due again before the service starts. That needs a single instance, and early redeliveries. A service that takes messages together also gets it [amid newer ones](#a-redelivery-amid-newer-messages).',
     'A redelivery is counted twice.',
   ),
   killAfterAck: killAfter('ack', 'ack', 3, 'It acknowledges before it writes.'),

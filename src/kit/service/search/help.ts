@@ -1,5 +1,6 @@
 /** Decides from when on lockstep shortens the ack wait during and after one fault. */
 import { groupBy } from '../../../base/collections.js';
+import { attempt } from '../../../base/errors.js';
 import { plain } from '../../../base/one-line.js';
 import { duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
@@ -19,6 +20,9 @@ const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
 
 /** A test that is silent for longer has sent its last message. */
 const TEST_PAUSE_MS = 3_000;
+
+/** A service that has started again takes a stored message within this time. */
+const NEWER_WITHIN_MS = 3_000;
 
 /** These lead a handler to its two ends with an error: a call has failed, or its retry finds the work done. */
 const LEAVE_TIMERS: readonly ServiceFault[] = ['dependencyOutage', 'loseDependencyResponse'];
@@ -40,11 +44,15 @@ export class Help {
   readonly #helped: Helped;
   /** The keys of the consumers that had newer messages when they got help. */
   readonly #backlogged = new Set<string>();
+  /** By message: the requests for redeliveries that wait for a newer message of their consumer. Null: none waits. */
+  #deferred: Map<string, { readonly source: string; readonly ask: () => void }> | null;
   #hasBegun = false;
   #isEarly = false;
 
   constructor(helped: Helped) {
+    const { amidNewer, dueAtStart } = helped.point;
     this.#helped = helped;
+    this.#deferred = amidNewer === true && dueAtStart !== true ? new Map() : null;
   }
 
   /** For how long after the fault the service has to do without help: `recoverWithin`, or 0. */
@@ -84,7 +92,8 @@ export class Help {
     void redeliverEarly(target, {
       slowestHandlerMs,
       awaitsReports: redelivery !== 'early' && LEAVE_TIMERS.includes(point.fault),
-      letsNewerPass: point.dueAtStart !== true,
+      letsNewerPass: point.dueAtStart !== true && point.amidNewer !== true,
+      schedule: (message, ask) => this.#schedule(message, ask),
       isFed: (stream) => this.#isFed(stream),
       isAmidFault: () => point.fault === 'rollingRestart' && recovery.endedMs === Infinity,
       isOnItsOwn: (stream, isCumulative) => this.#isOnItsOwn(stream, isCumulative),
@@ -99,6 +108,22 @@ export class Help {
   beginEarly(): void {
     this.#isEarly = true;
     this.begin();
+  }
+
+  /** Call it with each step. */
+  add(step: Step): void {
+    if (step.kind !== 'delivery' || this.#deferred === null) return;
+    const all = [...this.#deferred.values()];
+    if (!all.some(({ source }) => source === sourceKey(step))) return;
+    this.#deferred = null;
+    for (const { ask } of all) attempt(ask);
+  }
+
+  #schedule(message: Pick<Step, 'stream' | 'consumer' | 'seq'>, ask: () => void): void {
+    if (Date.now() > this.#helped.recovery.endedMs + NEWER_WITHIN_MS) this.#deferred = null;
+    const source = sourceKey(message);
+    if (this.#deferred === null) ask();
+    else this.#deferred.set(`${source} ${message.seq}`, { source, ask });
   }
 
   /** A step of a slow source, if each of those had nothing to deliver but what lockstep asked for. */

@@ -37,6 +37,7 @@ export function pointText(point: FaultPoint): string {
     point.together === true && 'together',
     point.alone === false && 'all connected',
     point.dueAtStart === true && 'due at its start',
+    point.amidNewer === true && 'amid newer messages',
     point.staysOpen === true && 'open connection',
     point.begins === 'beforeResponse' && 'before the response',
     point.begins === 'afterResponse' && 'after the response',

@@ -159,15 +159,10 @@ async function storeForEach(
   isKept: (destination: Destination) => boolean,
   on: Injection,
 ): Promise<ListedConsumer[]> {
-  const {
-    gate,
-    sending,
-    parts: { signal },
-  } = on;
-  const untilHeld = (): Promise<boolean> =>
-    poll(FOR_A_HELD_MESSAGE, () => signal.aborted || gate.waiting >= sending());
+  const { gate } = on;
+  const { signal } = on.parts;
   if (durables.length === 0) return [];
-  await untilHeld();
+  await untilHeld(on);
   if (signal.aborted) return [];
   const waiting = new Map(
     await Promise.all(
@@ -188,13 +183,35 @@ async function storeForEach(
     const { size } = waiting;
     const isAwaited = gate.letOneThrough((to) => fits(to) && mayArrive(to)) !== null;
     if (!isAwaited && gate.letOneThrough(fits) === null) break;
-    await untilHeld();
+    await untilHeld(on);
     const fromMs = Date.now();
     const pace = { ...FOR_THE_STREAM, withinMs: isAwaited ? patienceMs : 0 };
     await poll(pace, look, () => signal.aborted || waiting.size < size);
     patienceMs -= Date.now() - fromMs;
   }
   return durables.filter((each) => !waiting.has(each));
+}
+
+/**
+ * Call it before the service ends. The result lets up to `count` of the test's messages through.
+ *
+ * @internal
+ */
+export function storingWhileDown(count: number, on: Injection): () => Promise<void> {
+  const keepsRuleWith = keepsRule(on);
+  return async () => {
+    const isKept = keepsRuleWith(await asHarness(consumersOf(on)));
+    await untilHeld(on);
+    for (let left = count; left > 0 && !on.parts.signal.aborted; left--) {
+      if (on.gate.letOneThrough((to) => to !== null && isKept(to)) === null) return;
+      await untilHeld(on);
+    }
+  };
+}
+
+/** Waits until each message that the test is sending is stored or held back. */
+async function untilHeld({ gate, sending, parts }: Injection): Promise<void> {
+  await poll(FOR_A_HELD_MESSAGE, () => parts.signal.aborted || gate.waiting >= sending());
 }
 
 /** @internal */

@@ -1,10 +1,14 @@
-/** Keeps a killed service down until its message is due again, so that it comes as soon as the service can get it. */
+/** Keeps a killed service down until its message is due again, so that it comes as soon as the service can get it, or amid newer ones. */
 import { poll } from '../../../../io/waits.js';
+import { sourceKey } from '../../proxy/in-hand.js';
 import type { Step } from '../../proxy/traffic.js';
 import type { Injection, Proof } from '../injection.js';
+import { storingWhileDown } from './downtime.js';
 import { endProcess, type Ending } from './process.js';
 
 const FOR_THE_REPETITION = { withinMs: 3_000, everyMs: 20 };
+/** More would seldom be in hand together. */
+const NEWER_MAX = 25;
 
 interface Outage extends Ending {
   /** Whether the message was due again by the start. */
@@ -14,7 +18,8 @@ interface Outage extends Ending {
 /** @internal */
 export async function killUntilDue(on: Injection): Promise<Outage> {
   const { point, parts } = on;
-  const left = point.dueAtStart === true ? leftBy(on) : undefined;
+  const { dueAtStart = false, amidNewer = false } = point;
+  const left = dueAtStart || amidNewer ? leftBy(on) : undefined;
   if (left === undefined) return { ...(await endProcess('SIGKILL', on)), wasDue: false };
   const { traffic, signal } = parts;
   const { stream, consumer, seq, label } = left;
@@ -24,12 +29,18 @@ export async function killUntilDue(on: Injection): Promise<Outage> {
     stream === undefined
       ? traffic.withoutResponders.has(label)
       : traffic.stream(stream).consumer(consumer!).hastened.has(seq!);
+  const storeNewer = amidNewer ? storingWhileDown(NEWER_MAX, on) : null;
   let wasDue = false;
   const ending = await endProcess('SIGKILL', on, async () => {
     if (stream !== undefined) on.helpNow();
     await poll(FOR_THE_REPETITION, () => isDue() || signal.aborted);
     wasDue = isDue();
+    await storeNewer?.();
   });
+  // The messages that are still held back would join that batch, and change its end.
+  const isFinished = (): boolean =>
+    stepsSince(left, on).some((step) => step.handling !== undefined && step.seq === seq);
+  if (amidNewer) await poll(FOR_THE_REPETITION, () => isFinished() || signal.aborted);
   return { ...ending, wasDue };
 }
 
@@ -39,10 +50,37 @@ export function whileDue(
 ): (outage: Outage, on: Injection) => Proof {
   return (outage, on) => {
     const proof = proofOf(outage, on);
-    if (on.point.dueAtStart !== true || outage.wasDue || proof.miss !== null) return proof;
-    const situation = `${nameOf(leftBy(on))} that is due when ${on.service.group} starts`;
+    const { dueAtStart = false, amidNewer = false } = on.point;
+    if (proof.miss !== null || !(dueAtStart || amidNewer)) return proof;
+    const left = leftBy(on);
+    if (amidNewer && left !== undefined && cameAmidNewer(left, on)) return proof;
+    if (!amidNewer && outage.wasDue) return proof;
+    const situation = amidNewer
+      ? `${nameOf(left)} right ${dueAtStart ? 'before' : 'behind'} newer messages`
+      : `${nameOf(left)} that is due when ${on.service.group} starts`;
     return { ...proof, notTested: [...proof.notTested, situation] };
   };
+}
+
+/** Whether the service had it in hand together with a newer message, which came on the side that the point asks for. */
+function cameAmidNewer(left: Step, on: Injection): boolean {
+  const inHand = new Set<number | undefined>();
+  for (const { kind, seq, attempt = 1, handling } of stepsSince(left, on)) {
+    if (handling !== undefined) inHand.delete(seq);
+    if (kind !== 'delivery' || (seq !== left.seq && attempt > 1)) continue;
+    const isLeft = seq === left.seq;
+    const isMet = on.point.dueAtStart === true ? inHand.has(left.seq) : isLeft && inHand.size > 0;
+    if (isMet) return true;
+    inHand.add(seq);
+  }
+  return false;
+}
+
+/** Those of its consumer since the kill. */
+function stepsSince(left: Step, { parts, triggeredMs }: Injection): Step[] {
+  return parts.traffic.steps.filter(
+    (step) => step.atMs > triggeredMs && !step.isLost && sourceKey(step) === sourceKey(left),
+  );
 }
 
 /** A step of the message that has to come again. A publish counts for the oldest delivery in hand. */
