@@ -239,6 +239,8 @@ it('a quick handler gets one signal, also if messages queue up behind a slow fir
   expect(pointsOf(baselineOf(messages), 'randomKill')).toMatchObject([
     { at: 'work', nth: 3 },
     { at: 'work', nth: 3, hold: 4 },
+    // They end together, as those of a batch do.
+    { nth: 1, amidNewer: true },
   ]);
 });
 
@@ -1557,6 +1559,28 @@ it('a publish is followed by the last message of the kind that is at work', () =
     10,
     10,
   ]);
+});
+
+it.each<[string, number[], Partial<KnownService>, object, boolean]>([
+  ['in a batch', [100, 100, 100, 100], {}, {}, true],
+  ['side by side', [20, 200, 100, 300], {}, {}, true],
+  ['in turn', [100, 200, 300, 400], {}, {}, false],
+  ['in a batch of two', [100, 100], {}, {}, false],
+  ['in a batch, with siblings', [100, 100, 100, 100], { hasSiblings: true }, {}, false],
+  ['in a batch, without help', [100, 100, 100, 100], {}, { redelivery: 'ackWait' }, false],
+])('a redelivery amid newer messages that end %s', (_, acksMs, service, arm, isPlanned) => {
+  const messages = acksMs.map((ackedMs, at) => ({ subject: 'in.a', receivedMs: at, ackedMs }));
+  const options = { ...optionsOf('killBeforeAck', 'randomKill'), arm };
+  const { trials } = planSearch(baselineOf(messages, service), options);
+  const first = { nth: 1, hold: 2 };
+  const all = [
+    { ...first, fault: 'killBeforeAck' },
+    { ...first, fault: 'killBeforeAck', dueAtStart: true },
+    { ...first, fault: 'randomKill', at: 'receive', delay: '1ms' },
+  ];
+  expect(trials.map(({ point }) => point).filter(({ amidNewer }) => amidNewer)).toMatchObject(
+    isPlanned ? all : [],
+  );
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {

@@ -29,6 +29,19 @@ function relayTest(MISTAKE: string, writer: 'service' | 'test'): SearchedTest {
   };
 }
 
+/** The last job is of another key, so that it repairs nothing. */
+function togetherTest(MISTAKE: string): SearchedTest {
+  return async ({ nats }) => {
+    const stream = await nats.stream(JOBS);
+    const env = { MISTAKE, BOOKS: `${nats.dir}/books` };
+    await nats.service(['node', 'together.mjs'], { ...IN_FIXTURES, env });
+    await stream.publish(['a1', 'a2', 'a3', 'b1'].map((body) => ({ subject: 'jobs.a', body })));
+    await nats.settled();
+    const books = readFileSync(env.BOOKS, 'utf8').split('\n');
+    expect(books.findLast((line) => line.startsWith('a'))).toBe('a3');
+  };
+}
+
 onServers('the order and the pace of a test', () => {
   describe.concurrent('side by side', () => {
     const partitions = { only: ['partition'], partitionFor: '6s', laterWork: 'optional' } as const;
@@ -69,6 +82,26 @@ onServers('the order and the pace of a test', () => {
       };
       const { verdict, failure } = await searches.search(test, { only: [fault], extraPoints: 25 });
       expect([verdict, failure?.point]).toMatchObject(['violated', { fault, hold: 0 }]);
+    });
+
+    it.each([
+      ['names a batch by its first', { fault: 'killBeforeAck', dueAtStart: true }],
+      ['names a batch by its last', { fault: 'killBeforeAck' }],
+      ['checks them all first', { fault: 'randomKill' }],
+    ] as const)('a service that %s fails amid newer messages', async (MISTAKE, point) => {
+      const pinned: SearchedTest = (context) => {
+        context.nats.arm({ ...point, hold: 2, amidNewer: true });
+        return togetherTest(MISTAKE)(context);
+      };
+      await expect(withNats(pinned, searches.onOneServer())).rejects.toThrow("'a1' to be 'a3'");
+    });
+
+    it('a correct one passes there, with a proof', async () => {
+      const only = ['killBeforeAck'] as const;
+      const { verdict, lines, notTested } = await searches.search(togetherTest(''), { only });
+      expect(verdict).toBe('ok');
+      expect(lines.filter((line) => line.includes('amid newer messages'))).toHaveLength(2);
+      expect(notTested.join()).not.toContain('newer messages');
     });
 
     it('the wait for a lost confirmation does not count toward the limits of the test', async () => {

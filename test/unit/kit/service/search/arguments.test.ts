@@ -17,6 +17,8 @@ it.each([
   ['othersAlone', { fault: 'sigterm' }, { fault: 'loseAck' }],
   ['together', { fault: 'partition' }, { fault: 'partition', alone: true }],
   ['dueAtStart', { fault: 'randomKill' }, { fault: 'killAfterAck' }],
+  ['amidNewer', { fault: 'randomKill', hold: 2 }, { fault: 'killBeforeTerm', hold: 2 }],
+  ['amidNewer', { fault: 'killBeforeAck', hold: 2 }, { fault: 'killBeforeAck' }],
   ['orderly', { fault: 'loseDependencyResponse' }, { fault: 'dependencyOutage' }],
   ['idleClose', { fault: 'dependencyOutage', at: 'idle' }, { fault: 'dependencyOutage' }],
   ['staysOpen', { fault: 'losePublishAck' }, { fault: 'losePublish' }],
