@@ -32,13 +32,7 @@ export function untestedInCalms(stream: TestedStream, disturbances: Disturbances
         lapsesOf(part, span, stream).length > 0 || hasPaused(whileDue(part, overMs), fromMs),
     );
   });
-  const hasLost = stream.consumers.some(
-    ({ worker }) => worker.gapsInCalms({ isSlow: true }).length > 0,
-  );
-  return [
-    ...(hasFailed || hasLost ? [CALM_WORK] : []),
-    ...(disturbances.hadSlowAttempt ? [SLOW_FAULT] : []),
-  ];
+  return [...(hasFailed ? [CALM_WORK] : []), ...(disturbances.hadSlowAttempt ? [SLOW_FAULT] : [])];
 }
 
 /** Messages are rare after the load, so a wait counts then only if its message is known to have stayed. */

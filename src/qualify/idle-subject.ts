@@ -17,13 +17,20 @@ export async function overfillIdleSubject(
   { config, publisher }: Pick<TestedStream, 'config' | 'publisher'>,
   configs: readonly Json[],
 ): Promise<void> {
-  const limits = configs.map((each) => limitOf(each, 'max_msgs_per_subject'));
-  const limit = maxOf(limits.filter((each) => each <= LIMIT_MAX));
-  const refuses = configs.some((each) => refusingLimits(each).size > 0);
+  const length = overfillOf(configs);
   // The load has idle subjects that exceed a lower limit.
-  if (limit < SHORT_LIVED.places.length || refuses || isQueue(config)) return;
+  if (length < SHORT_LIVED.places.length + EXCESS || isQueue(config)) return;
   if (!publisher.hasOwnSubjects) return;
   const subject = publisher.nextSubject(true);
   // As the messages of a workload, they are safe from deletes.
-  await Promise.all(Array.from({ length: limit + EXCESS }, () => publisher.send(subject, {})));
+  await Promise.all(Array.from({ length }, () => publisher.send(subject, {})));
+}
+
+/** How many messages take a subject past the limit of each of these. 0: there is none, it is too high, or they can be refused. */
+export function overfillOf(configs: readonly Json[]): number {
+  const limits = configs
+    .map((each) => limitOf(each, 'max_msgs_per_subject'))
+    .filter((each) => each <= LIMIT_MAX);
+  const refuses = configs.some((each) => refusingLimits(each).size > 0);
+  return limits.length === 0 || refuses ? 0 : maxOf(limits) + EXCESS;
 }

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted, grouped } from '../../base/text.js';
+import { overfillOf } from '../idle-subject.js';
 import type { Published } from '../ledger.js';
 import { BATCH_ID } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
@@ -31,6 +32,13 @@ interface Batch {
   readonly messages: Published[];
   /** False: it lacks its commit, or another message. */
   readonly isComplete: boolean;
+}
+
+interface Shape {
+  /** The position of a message that is not sent. */
+  readonly lost?: number;
+  /** That of all its messages. Default: drawn ones. */
+  readonly subject?: string;
 }
 
 interface OpenBatch {
@@ -91,21 +99,32 @@ class Batches implements Client {
       : this.#overlap());
   }
 
-  /** Real clients take their time, and there are several of them. Then comes a batch that is only its commit. */
+  /** Real clients take their time, and there are several of them. Then come a batch that is only its commit, and one on a single subject. */
   async #overlap(): Promise<string | null> {
     const both = [this.#begin(true), this.#begin(true)];
     await sleep(OPEN_MS);
     const failures = await Promise.all(both.map((each) => this.#commit(each)));
     const failure =
-      failures.find((each) => each !== null) ?? (await this.#commit(this.#open(true, 0)));
+      failures.find((each) => each !== null) ??
+      (await this.#commit(this.#open(true, 0))) ??
+      (await this.#overfill());
     this.#hasOverlapped = failure === null;
     return failure;
   }
 
-  async #commit({ messages, commit }: OpenBatch): Promise<string | null> {
+  /** It exceeds `max_msgs_per_subject`, and no later message applies that limit in its place. */
+  async #overfill(): Promise<string | null> {
+    const { publisher, configs } = this.#context;
+    const length = overfillOf(configs());
+    if (length === 0 || !publisher.hasOwnSubjects) return null;
+    const subject = publisher.nextSubject(true);
+    return await this.#commit(this.#open(true, length - 1, { subject }), subject);
+  }
+
+  async #commit({ messages, commit }: OpenBatch, subject?: string): Promise<string | null> {
     const { publisher, ledger } = this.#context;
     this.#kind = `store ${counted(messages.length + 1, 'message')}`;
-    const { message, failure } = await publisher.send(publisher.nextSubject(), commit);
+    const { message, failure } = await publisher.send(subject ?? publisher.nextSubject(), commit);
     const { seq } = message;
     if (seq !== null) {
       for (const [at, each] of messages.entries())
@@ -126,13 +145,13 @@ class Batches implements Client {
   }
 
   #begin(isComplete: boolean, gap?: Gap): OpenBatch {
-    if (gap !== undefined) return this.#open(isComplete, gap.lost + 1 + gap.later, gap.lost);
+    if (gap !== undefined) return this.#open(isComplete, gap.lost + 1 + gap.later, gap);
     const length = isComplete ? this.#lengths.draw() : this.#context.prng.pick('length', LENGTHS);
     return this.#open(isComplete, length - 1);
   }
 
-  /** Sends the messages before the commit, apart from the one at the position `lost`. */
-  #open(isComplete: boolean, length: number, lost?: number): OpenBatch {
+  /** Sends the messages before the commit. */
+  #open(isComplete: boolean, length: number, { lost, subject }: Shape = {}): OpenBatch {
     const { publisher } = this.#context;
     const id = `batch-${this.#batches.length}`;
     const headersOf = (at: number): Record<string, string> => {
@@ -140,7 +159,7 @@ class Batches implements Client {
     };
     const messages = Array.from({ length }, (_, at) => at)
       .filter((at) => at !== lost)
-      .map((at) => publisher.post(publisher.nextSubject(), headersOf(at)));
+      .map((at) => publisher.post(subject ?? publisher.nextSubject(), headersOf(at)));
     for (const message of messages) message.isAbandoned = !isComplete;
     this.#batches.push({ messages, isComplete });
     return { messages, commit: { ...headersOf(length), 'Nats-Batch-Commit': '1' } };

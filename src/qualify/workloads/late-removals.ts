@@ -150,6 +150,11 @@ export class LateRemovals {
     }
     const request = { filter, ...(keep > 0 && { keep }) };
     await this.#untilAnswered(() => this.#removals.purgeBy(request, seqs.at(-1 - keep)!, purged));
+    // The neighbour has a single message, so these have nothing to remove.
+    for (const all of form === 'keep' ? [2, 1] : [])
+      await this.#untilAnswered(() =>
+        this.#removals.purgeBy({ filter: longer, keep: all }, seqs.at(-1)!, [longer]),
+      );
     this.#dueForms.delete(form);
   }
 

@@ -70,6 +70,8 @@ class MessageIds implements Client {
   readonly #ids: Id[] = [];
   /** The sequences that answers "duplicate" have named long after the window. */
   readonly #outlived: number[] = [];
+  /** Those that they have named after the faults, although the id had been stored anew. */
+  readonly #superseded: number[] = [];
   /** The acknowledged sequences that a later answer "duplicate" did not name. */
   readonly #unnamed = new Set<number>();
   /** The messages that had an id and expected an old revision. */
@@ -132,7 +134,7 @@ class MessageIds implements Client {
     const isStored = ({ attempts: [first] }: Id): boolean =>
       first !== undefined && seen.seqOf(first) !== null;
     const absent = this.#ids.filter((id) => !isStored(id)).flatMap(wrongIn);
-    const misplaced = this.#ids.filter(isStored).flatMap(wrongIn);
+    const misplaced = [...this.#ids.filter(isStored).flatMap(wrongIn), ...this.#superseded];
     return [
       ...proven('duplicated', 'message ids', twice, ([first, second], amount) => {
         const example = `the first is ${grouped(first)} as ${grouped(second)}`;
@@ -180,12 +182,18 @@ class MessageIds implements Client {
 
   async #step(): Promise<string | null> {
     if (this.#context.disturbances.areOn) return await this.#send(this.#unanswered ?? this.#next());
-    // After the faults, an open id, old ones, a new one and its repetition have to succeed.
+    // After the faults, an open id, old ones, a new one and the repetitions of those that are new have to succeed.
     const unproved = (this.#unproved ??= new Set(spread(this.#known(), PROBED_IDS)));
     const forgotten = this.#forgotten();
     const old = new Set([...unproved, ...this.#known().slice(0, 1), ...forgotten]);
     const fresh = this.#add();
-    for (const id of [this.#unanswered ?? [], [...old], fresh, fresh].flat()) {
+    for (const id of [
+      this.#unanswered ?? [],
+      [...old],
+      forgotten.slice(0, 1),
+      fresh,
+      fresh,
+    ].flat()) {
       const failure = await this.#send(id);
       if (failure !== null) return failure;
       unproved.delete(id);
@@ -283,6 +291,11 @@ class MessageIds implements Client {
     const isMeant = only !== undefined && only.isRejected !== true && others.length === 0;
     if (isMeant && !ledger.acknowledged.has(seq)) ledger.acknowledge(only, seq);
     named.add(seq);
+    const { overMs } = this.#context.disturbances;
+    const isNewer = (each: Published): boolean =>
+      overMs > 0 && each.sentMs > overMs && (each.seq ?? 0) > seq;
+    if (attempts.some((each) => each.seq === seq) && attempts.some(isNewer))
+      this.#superseded.push(seq);
     const { acknowledgedMs = Infinity } = attempts.find((each) => each.seq === seq) ?? {};
     const sinceMs = sentMs - this.#lifeMs;
     // A server that starts or catches up keeps old ids for another window. Upstream: stream.go, storeMsgIdLocked.

@@ -15,6 +15,8 @@ const OLD_SUBJECTS = ['rollup', 'rollupb'];
 const PLAIN_MESSAGES = 2;
 /** During the faults, one subject in four gets more, as a key with a long history has. Another gets none before its first rollup. */
 const LONG_HISTORY = { oneIn: 4, messages: 12 };
+/** On the two others, plain messages follow each rollup. They have to stay, also when a restart applies it again. */
+const FOLLOWED = [0, 3];
 /** Every second subject gets a single one. */
 const ROLLUPS_PER_SUBJECT = 1.5;
 
@@ -113,10 +115,8 @@ class Rollups implements Client {
     const isLong = disturbances.areOn && nth % LONG_HISTORY.oneIn === 1;
     const isEmpty = nth % LONG_HISTORY.oneIn === 2 && !this.#rollups.has(subject);
     const plain = isLong ? LONG_HISTORY.messages : isEmpty ? 0 : PLAIN_MESSAGES;
-    for (let left = isOld ? 0 : plain; left > 0; left--) {
-      const { failure } = await publisher.send(subject, {});
-      if (failure !== null) return failure;
-    }
+    const refusal = await this.#sendPlain(subject, isOld ? 0 : plain);
+    if (refusal !== null) return refusal;
     const { message, failure } = await publisher.send(subject, { 'Nats-Rollup': 'sub' });
     getOrInsert(this.#rollups, subject, () => []).push(message);
     if (failure === null) this.confirmed++;
@@ -125,7 +125,17 @@ class Rollups implements Client {
       const isOpen = failure !== null && !(await this.#isEmptied(old));
       this.#old = [...this.#old!.slice(1), ...(isOpen ? [old] : [])];
     }
-    return failure;
+    const isFollowed = !isOld && FOLLOWED.includes(nth % LONG_HISTORY.oneIn);
+    return failure ?? (await this.#sendPlain(subject, isFollowed ? PLAIN_MESSAGES : 0));
+  }
+
+  /** Returns the first failure. */
+  async #sendPlain(subject: string, count: number): Promise<string | null> {
+    for (let left = count; left > 0; left--) {
+      const { failure } = await this.#context.publisher.send(subject, {});
+      if (failure !== null) return failure;
+    }
+    return null;
   }
 
   /** Whether a failed rollup seems to have removed the messages of its subject. Another one would hide that. */
@@ -140,10 +150,9 @@ class Rollups implements Client {
 
   /** Returns their subjects; null: one was not acknowledged. */
   async #sendOld(): Promise<string[] | null> {
-    const { publisher, configs } = this.#context;
+    const { configs } = this.#context;
     const subjects = OLD_SUBJECTS.map((name) => ownSubject(configs()[0]!, name)!);
-    for (const subject of subjects)
-      if ((await publisher.send(subject, {})).failure !== null) return null;
+    for (const subject of subjects) if ((await this.#sendPlain(subject, 1)) !== null) return null;
     return subjects;
   }
 }

@@ -83,7 +83,7 @@ function streamOf(
   const consumer = {
     name: 'books',
     settings: { selects: () => true },
-    worker: { deliveries, redeliveries: {}, gapsInCalms: () => [] },
+    worker: { deliveries, redeliveries: {} },
   };
   return {
     name: 'S',

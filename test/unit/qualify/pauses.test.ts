@@ -162,7 +162,6 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
         name: 'books',
         settings: { selects },
         worker: {
-          gapsInCalms: () => [],
           deliveries: {
             firstsMs: firstDeliveriesMs,
             seqs: new Map(removedMs < Infinity ? [] : messages.map((each) => [each, each.seq])),

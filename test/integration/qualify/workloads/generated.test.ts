@@ -1,6 +1,7 @@
 /** Drawn runs of each workload against a model: healthy ones pass, and each bug is found. */
 import { setImmediate as settled } from 'node:timers/promises';
 import { afterEach, expect, it, vi } from 'vitest';
+import { groupBy, maxOf } from '../../../../src/base/collections.js';
 import type { Json } from '../../../../src/base/json.js';
 import { createPrng } from '../../../../src/base/prng.js';
 import type { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
@@ -44,7 +45,7 @@ async function run(
   clients: Clients,
   bug: string | null,
   seed: number,
-  onEnd?: (stream: TestedStream) => void,
+  onEnd?: (stream: TestedStream, model: Model) => void,
 ): Promise<[string[], boolean]> {
   let [nowMs, lookedMs] = [1e12, 0];
   vi.spyOn(Date, 'now').mockImplementation(() => ++nowMs);
@@ -121,7 +122,7 @@ async function run(
     for (let left = series; left > 0; left--) failures.push((await load?.step()) ?? null);
   symptoms.push(...(await read()));
   if (hasLapsed || failures.some((text) => text?.includes(REFUSAL))) symptoms.push('unavailable');
-  onEnd?.(stream);
+  onEnd?.(stream, model);
   return [symptoms, model.isDamaged];
 }
 
@@ -213,6 +214,12 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ],
   ['creates no key', 'unavailable', { workloads: ['compareAndSet'], pauseMs: 1_000 }],
   ['ignores rollups', 'revived', { workloads: ['rollups'] }],
+  ['keeps rolling a subject up', 'lost', { workloads: ['rollups'] }],
+  [
+    'names the first message of an id',
+    'misreported',
+    { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 3_000 },
+  ],
   ['ignores early rollups', 'revived', { workloads: ['rollups'] }],
   ['names a later sequence', 'lost', { workloads: ['messageIds'] }],
   [
@@ -236,6 +243,8 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['keeps the last of all subjects', 'lost', LATE_PURGES],
   ['keeps one too many', 'revived', LATE_PURGES],
   ['purges as many as it has to keep', 'revived', LATE_PURGES],
+  ['keeps nothing of too few', 'lost', LATE_PURGES],
+  ['keeps nothing of just enough', 'lost', LATE_PURGES],
   ['keeps only one', 'lost', LATE_PURGES],
   ['purges one token for a >', 'revived', DEEP_PURGES],
   ['purges all tokens for a *', 'lost', DEEP_PURGES],
@@ -405,6 +414,18 @@ it('a server that has just restarted may know ids from before its window', async
   const config = { duplicate_window: 20e9 };
   const clients: Clients = { config, workloads: ['messageIds'], pauseMs: 3_000, restarts: true };
   expect(await run(clients, 'keeps ids for ever', 1)).toEqual([[], true]);
+});
+
+it.each([
+  [null, 20],
+  ['lets a batch exceed a subject', 22],
+])('with the bug %s, a batch leaves %i messages on a subject', async (bug, count) => {
+  const clients: Clients = { config: { max_msgs_per_subject: 20 }, workloads: ['batches'] };
+  await run(clients, bug, 1, (_, { messages }) => {
+    const subjects = groupBy([...messages.values()], ({ subject }) => subject);
+    const ofBatches = [...subjects.values()].filter((own) => own.every(({ headers }) => headers));
+    expect(maxOf(ofBatches.map(({ length }) => length))).toBe(count);
+  });
 });
 
 it('an id that is "in process" may be stored', async () => {

@@ -45,6 +45,7 @@ export class Model {
   readonly #config: Json;
   readonly #bug: string | null;
   readonly #prng: Prng;
+  readonly #firstSeqs = new Map<string, number>();
   readonly #ids = new Map<string, Pick<Stored, 'seq' | 'subject'> & { readonly atMs: number }>();
   readonly #batches = new Map<string, Message[]>();
   /** By name. */
@@ -231,7 +232,12 @@ export class Model {
     const all = [...this.messages.values()];
     const selected = all.filter(({ seq, subject }) => seq < below && selects(subject));
     const { length } = selected;
-    if (keep > 0 && !this.#has('purges what it has to keep')) {
+    const spare = keep - this.#on(filter ?? '').length;
+    const keepsNothing =
+      keep > 0 &&
+      (this.#has('purges what it has to keep') ||
+        (spare >= 0 && this.#has(`keeps nothing of ${spare > 0 ? 'too few' : 'just enough'}`)));
+    if (keep > 0 && !keepsNothing) {
       const counted = this.#has('keeps the last of all subjects') ? all : selected;
       below = counted.at(-keep - Number(this.#has('keeps one too many')))?.seq ?? 0;
       if (this.#has('purges as many as it has to keep')) below = selected[keep]?.seq ?? Infinity;
@@ -326,6 +332,10 @@ export class Model {
     queueMicrotask(() => this.#inFlight.delete(id));
     const isElsewhere = this.#knows(id) && this.#ids.get(id)!.subject !== message.subject;
     if (isElsewhere && this.#has('knows ids by subject')) this.#ids.delete(id);
+    const firstSeq = this.#firstSeqs.get(id);
+    const isRenewed = this.#knows(id) && firstSeq !== this.#ids.get(id)!.seq;
+    if (isRenewed && firstSeq !== undefined && this.#has('names the first message of an id'))
+      return { seq: firstSeq, duplicate: true };
     if (this.#knows(id)) return { seq: this.#ids.get(id)!.seq, duplicate: true };
     if (id === '' && message.headers && this.#last > 5 && this.#has('swallows what has no id'))
       return { seq: this.#last, duplicate: true };
@@ -384,15 +394,18 @@ export class Model {
       if (!this.isLossy && this.#has('spends a sequence on a conflict')) this.#last++;
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     }
+    const rollup = earlier.find(({ headers }) => headers?.has('Nats-Rollup'));
     if (
       header('Rollup') !== '' &&
       !this.#has('ignores rollups') &&
-      !(earlier.length === 2 && this.#has('ignores the first rollup of a subject')) &&
+      !(rollup === undefined && this.#has('ignores the first rollup of a subject')) &&
       !(this.#last < 40 && this.#has('ignores early rollups'))
     )
       for (const { seq } of earlier)
         if (seq > this.#last - 50 || !this.#has('rolls up only new messages'))
           this.messages.delete(seq);
+    if (rollup !== undefined && header('Rollup') === '' && this.#has('keeps rolling a subject up'))
+      this.messages.delete(rollup.seq);
     if (header('Rollup') !== '' && this.isLossy && this.#has('refuses a rollup that has purged'))
       return { error: { code: 400, err_code: 10_111 } };
     const isCutShort =
@@ -408,6 +421,7 @@ export class Model {
     const isEarly = lifeMs > 1e6 && lifeMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : lifeMs);
     if (id !== '') this.#ids.set(id, { seq, subject: message.subject, atMs: Date.now() });
+    if (firstSeq === undefined) this.#firstSeqs.set(id, seq);
     if (id === 'id-1' && this.#has('does not store what it later calls a duplicate')) {
       this.messages.delete(seq);
       return { error: { code: 503, err_code: 10_008 } };
@@ -478,7 +492,8 @@ export class Model {
       for (const each of all.slice(0, -(numberOf(this.#config[key]) || Infinity)))
         this.messages.delete(each.seq);
     };
-    trim(this.#on(subject), 'max_msgs_per_subject');
+    if (headers?.has('Nats-Batch-Id') !== true || !this.#has('lets a batch exceed a subject'))
+      trim(this.#on(subject), 'max_msgs_per_subject');
     trim([...this.messages.values()], 'max_msgs');
     return seq;
   }

@@ -36,15 +36,25 @@ it.each([
   },
 );
 
-it('one subject in four has a long history before its rollup, and another none before its first', async () => {
-  const histories = new Map<string, number>();
+it('of four subjects, one has a long history, one has none, and two get messages after a rollup', async () => {
+  const histories = new Map<string, string>();
   const send = (subject: string, headers: object): object => {
-    if (!('Nats-Rollup' in headers)) histories.set(subject, (histories.get(subject) ?? 0) + 1);
+    histories.set(
+      subject,
+      `${histories.get(subject) ?? ''}${'Nats-Rollup' in headers ? 'R' : '.'}`,
+    );
     return { message: { subject }, failure: null };
   };
   const configs = (): object[] => [{ name: 'S', subjects: ['s.*'] }];
   const context = { configs, disturbances: { areOn: true }, publisher: { send } };
   const { step } = rollups.clientOf(context as unknown as Context).load!;
   for (let count = 0; count < 6; count++) await step();
-  expect([...histories.values()]).toEqual([1, 1, 4, 12, 2, 2]);
+  expect([...histories.values()]).toEqual([
+    '.',
+    '.',
+    '..R....R..',
+    '............R',
+    'R..R',
+    '..R..',
+  ]);
 });
