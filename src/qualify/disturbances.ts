@@ -2,7 +2,7 @@
  * What the faults of a run allow the servers to do, for checks that know nothing of faults. Times
  * are milliseconds since 1970.
  */
-import { maxOf } from '../base/collections.js';
+import { getOrInsert, maxOf } from '../base/collections.js';
 
 /** Without a fault that holds it up, only messages that are sent this soon after one can pass it. */
 const PASSED_WITHIN_MS = 2_000;
@@ -25,6 +25,9 @@ const COMMITTED_WITHIN_MS = 3_000;
 
 /** A fault may act this long before it is seen to, and elections go on for this long after it. */
 export const UNSETTLED_MS = { before: 15_000, after: 20_000 };
+
+/** In place of the name of a raft group. */
+export const ALL_GROUPS = '*';
 
 export interface Span {
   readonly fromMs: number;
@@ -81,7 +84,8 @@ export class Disturbances {
   readonly #holds = new Map<string, Span>();
   readonly #upsets = new Map<string, Upset>();
   readonly #attempts: Span[] = [];
-  readonly #slow: Span[] = [];
+  /** By raft group. */
+  readonly #slow = new Map<string, Span[]>();
 
   /** The partitions that are in effect. */
   readonly partitions = new Set<string>();
@@ -125,18 +129,22 @@ export class Disturbances {
     return this.#attempts.some(({ fromMs, untilMs }) => untilMs - fromMs > UNSETTLED_MS.after);
   }
 
-  /** The group of a consumer can have been slow to commit in this time, with or without a fault. */
-  slow(span: Span): void {
-    const latest = this.#slow.at(-1);
+  /** The raft group of a consumer can have been slow to commit in this time, with or without a fault. */
+  slow(group: string, span: Span): void {
+    const spans = getOrInsert(this.#slow, group, () => []);
+    const latest = spans.at(-1);
     if (latest !== undefined && span.fromMs <= latest.untilMs) latest.untilMs = span.untilMs;
-    else this.#slow.push({ ...span });
+    else spans.push({ ...span });
   }
 
-  /** Whether that can have lost a delivery between these times. */
-  readonly isSlow = (fromMs: number, untilMs: number): boolean =>
-    this.#slow.some(
-      (span) => span.fromMs <= untilMs && fromMs <= span.untilMs + COMMITTED_WITHIN_MS,
+  /** Whether that can have lost a delivery between these times. @param groups  those that a consumer has had */
+  isSlow(groups: ReadonlySet<string>, fromMs: number, untilMs: number): boolean {
+    const meets = (span: Span): boolean =>
+      span.fromMs <= untilMs && fromMs <= span.untilMs + COMMITTED_WITHIN_MS;
+    return (
+      groups.size > 0 && [ALL_GROUPS, ...groups].some((name) => this.#slow.get(name)?.some(meets))
     );
+  }
 
   /** A fault begins to keep what is sent, and delivers it when it ends. */
   hold(id: string, fromMs: number): void {

@@ -8,7 +8,7 @@ import { consumerGroupsOn, type GroupProgress } from '../nats/servers/monitor.js
 import type { NatsServer } from '../nats/servers/server.js';
 import { POLL_MS } from '../testbed/monitor.js';
 import { ACCOUNT } from '../testbed/testbed.js';
-import type { Disturbances } from './disturbances.js';
+import { ALL_GROUPS, type Disturbances } from './disturbances.js';
 
 /** Two looks take this long if a server has stood still for an ack wait. */
 const LOOKS_MS_MAX = 2 * POLL_MS;
@@ -31,22 +31,22 @@ export async function watchCommits(
     const fromMs = Date.now();
     const groups = await Promise.all(servers.map((server) => consumerGroupsOn(server, ACCOUNT)));
     const look = { fromMs, untilMs: Date.now(), groups: groups.flat() };
-    if (before !== null && wasSlow(before, look))
-      disturbances.slow({ fromMs: before.fromMs, untilMs: look.untilMs });
+    if (before !== null)
+      for (const group of slowGroups(before, look))
+        disturbances.slow(group, { fromMs: before.fromMs, untilMs: look.untilMs });
     before = look;
   } while (await passes(POLL_MS, signal));
 }
 
-/** Whether a server was late to answer, or a leader was replaced or has yet to apply what it had proposed. */
-export function wasSlow(before: Look, after: Look): boolean {
+/** Those whose leader was replaced or has yet to apply what it had proposed, or all if a server was late to answer. */
+export function slowGroups(before: Look, after: Look): string[] {
+  if (after.untilMs - before.fromMs > LOOKS_MS_MAX) return [ALL_GROUPS];
   const leaders = new Map(
     before.groups.filter(({ role }) => role === 'leader').map((each) => [each.name, each]),
   );
-  return (
-    after.untilMs - before.fromMs > LOOKS_MS_MAX ||
-    after.groups.some(({ name, role, term, applied }) => {
-      const leader = leaders.get(name);
-      return leader && (term > leader.term || (role === 'leader' && applied < leader.proposed));
-    })
-  );
+  const slow = after.groups.filter(({ name, role, term, applied }) => {
+    const leader = leaders.get(name);
+    return leader && (term > leader.term || (role === 'leader' && applied < leader.proposed));
+  });
+  return [...new Set(slow.map(({ name }) => name))];
 }

@@ -21,7 +21,13 @@ import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import { PERMANENT_ERRORS } from './refusals.js';
 import type { StreamsSummary } from './run.js';
-import { CONSUMER_KEY, OPEN_AT_FAULTS, SINGLE_PUSHES, WAITING_PULL } from './workloads/consumer.js';
+import {
+  CONSUMER_KEY,
+  OPEN_AT_FAULTS,
+  SINGLE_PUSHES,
+  SLOW_COMMITS,
+  WAITING_PULL,
+} from './workloads/consumer.js';
 import { DEPTHS } from './workloads/deletes.js';
 import { UNUPDATED } from './workloads/lifecycle.js';
 import { WORKLOADS } from './workloads/list.js';
@@ -122,6 +128,7 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [WHEN_FULL, ' (no publish was refused as full since the last fault)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
+  [SLOW_COMMITS, ' (some were lost without a fault; repeat the run on a quiet machine)'],
   [CALM_WORK, ' (it failed, paused or fell behind for a time, without making a stall)'],
   [
     SLOW_FAULT,
@@ -186,6 +193,7 @@ export const SKIPPABLE = {
 /** The topics that a comparison counts, each with what has happened. */
 export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   [CALM_WORK, 'work failed, paused or fell behind without a fault'],
+  [SLOW_COMMITS, 'a consumer lost deliveries while it was slow to commit'],
   [OLD_CONNECTIONS, 'a connection broke while its server was running'],
   [PERMANENT_ERRORS, 'a publish got a permanent error that no limit explains'],
   [IDS_AT_ONCE, 'the second of two publishes of an id at once failed'],

@@ -44,9 +44,8 @@ export class ConsumerChecks {
   }
 
   async obstacles(seen: Seen): Promise<Obstacle[]> {
-    const { admin, stream } = this.#context;
-    const open: readonly (Obstacle | null)[] = await admin
-      .consumerInfo(stream, this.#settings.plan.name)
+    const open: readonly (Obstacle | null)[] = await this.#settings
+      .info()
       .then(async (info) => {
         // The others may publish, and then it has work that this info does not show.
         const ofReplicas = await this.#replicas(seen.held, info);
@@ -86,9 +85,8 @@ export class ConsumerChecks {
 
   /** What it shows without a new message. */
   async inspect(held: Seen['held']): Promise<Obstacle | null> {
-    const { admin, stream } = this.#context;
-    const obstacle = await admin
-      .consumerInfo(stream, this.#settings.plan.name)
+    const obstacle = await this.#settings
+      .info()
       .then(async (info) => {
         const own = (await this.#owed(held, info)) ?? this.#unfinished(info);
         return own ?? (await this.#replicas(held, info))[0] ?? null;

@@ -204,8 +204,7 @@ export class ConsumerProbes {
   }
 
   readonly #mayBeUsedUp = async (messages: readonly Published[]): Promise<boolean> => {
-    const { admin, stream } = this.#context;
-    const info = await admin.consumerInfo(stream, this.#settings.plan.name).catch(() => ({}));
+    const info = await this.#settings.info().catch(() => ({}));
     return this.#worker.mayBeUsedUp(messages, stateOf(info).lastDeliverySeq);
   };
 

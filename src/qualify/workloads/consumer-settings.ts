@@ -1,7 +1,7 @@
 /** The configuration of a tested consumer: as it was sent and confirmed, and as updates may have changed it. */
 import { randomUUID } from 'node:crypto';
 import { minOf } from '../../base/collections.js';
-import { numberOf, objectOf, type Json } from '../../base/json.js';
+import { listOf, numberOf, objectOf, type Json } from '../../base/json.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { limitOf } from '../config.js';
 import type { Published } from '../ledger.js';
@@ -28,6 +28,8 @@ export class ConsumerSettings {
   changes: readonly Json[] = [{}];
   /** When the latest update was confirmed. */
   changedMs = 0;
+  /** The raft groups that the servers have named for it. A single replica has none, and a scaling can make a new one. */
+  readonly groups = new Set<string>();
   /** An update without an answer may still happen, so only the same one follows it. */
   #repeated: Json | null = null;
   readonly #context: Context;
@@ -48,6 +50,19 @@ export class ConsumerSettings {
     const { admin, stream } = this.#context;
     const created = await withRetries(() => admin.createDurable(stream, this.sent));
     this.answer = objectOf(created['config']);
+    this.#noteGroup(created);
+  }
+
+  /** Errors: timeout, originRefused. */
+  async info(): Promise<Json> {
+    const info = await this.#context.admin.consumerInfo(this.#context.stream, this.plan.name);
+    this.#noteGroup(info);
+    return info;
+  }
+
+  #noteGroup({ cluster }: Json): void {
+    const { raft_group: group, replicas } = objectOf(cluster);
+    if (typeof group === 'string' && listOf(replicas).length > 0) this.groups.add(group);
   }
 
   /** Updates drawn settings. Errors: timeout, originRefused. */

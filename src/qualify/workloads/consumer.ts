@@ -14,6 +14,7 @@ import type { Changeable, Client, Context, Seen } from './workload.js';
 export const WAITING_PULL = 'a waiting pull of the consumer ';
 export const SINGLE_PUSHES = 'single pushes of the consumer ';
 export const OPEN_AT_FAULTS = 'an open message at each fault';
+export const SLOW_COMMITS = 'deliveries during slow commits';
 export const CONSUMER_KEY = "the consumers' ";
 
 export interface ConsumerResult {
@@ -66,6 +67,7 @@ export class TestedConsumer implements Client, Changeable {
       settings.sent['flow_control'] === true &&
         !flowControl.wasTested(isStruck) &&
         `${CONSUMER_KEY}flow_control`,
+      this.worker.gapsInCalms({ isSlow: true }).length > 0 && SLOW_COMMITS,
       redeliveryLimits.doubtsNaks && `${CONSUMER_KEY}naks`,
       this.worker.updateCounts.hasDoubt && `${CONSUMER_KEY}counts of deliveries at an update`,
       settings.limitsDeliveries && !redeliveryLimits.isReached && `${CONSUMER_KEY}max_deliver`,

@@ -221,24 +221,28 @@ export class Worker {
   mayBeUsedUp(messages: readonly Published[], reported?: number): boolean {
     const { limitsDeliveries, isSteady } = this.settings;
     if (!limitsDeliveries) return false;
-    const { isUpset, isSlow } = this.#context.disturbances;
+    const { isUpset } = this.#context.disturbances;
     return [messages, messages.filter((each) => this.isAfterFaults(each))].every((some) => {
       const firstMs = minOf(some.map(({ sentMs }) => sentMs));
       const counts = (fromMs: number, untilMs: number): boolean =>
-        untilMs >= firstMs && (!isSteady || isUpset(fromMs, untilMs) || isSlow(fromMs, untilMs));
+        untilMs >= firstMs &&
+        (!isSteady || isUpset(fromMs, untilMs) || this.#isSlow(fromMs, untilMs));
       return sumOf(some, (message) => this.left(message)) <= this.passes.lost(counts, reported);
     });
   }
 
   /** The sizes of the gaps in its deliveries that no fault explains: those in which commits were slow, or the others. */
   gapsInCalms({ isSlow }: { readonly isSlow: boolean }): number[] {
-    const { disturbances } = this.#context;
-    const { isUpset, overMs } = disturbances;
+    const { isUpset, overMs } = this.#context.disturbances;
     const counts = (fromMs: number, untilMs: number): boolean =>
       ((overMs > 0 && fromMs >= overMs) || !isUpset(fromMs, untilMs)) &&
-      disturbances.isSlow(fromMs, untilMs) === isSlow;
+      this.#isSlow(fromMs, untilMs) === isSlow;
     const numbered = this.settings.isSteady ? this.passes.gaps(counts) : [];
     return [...numbered, ...this.passes.unsent(counts)];
+  }
+
+  #isSlow(fromMs: number, untilMs: number): boolean {
+    return this.#context.disturbances.isSlow(this.settings.groups, fromMs, untilMs);
   }
 
   /** A copy, and a stream that has been full, can lose any open message. */

@@ -13,7 +13,11 @@ import type { StreamsSummary } from '../../../../src/qualify/run.js';
 import { CALM_WORK } from '../../../../src/qualify/untested.js';
 import { ConsumerReplicas } from '../../../../src/qualify/workloads/consumer-replicas.js';
 import { ConsumerProbes } from '../../../../src/qualify/workloads/consumer-probes.js';
-import { CONSUMER_KEY, TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
+import {
+  CONSUMER_KEY,
+  SLOW_COMMITS,
+  TestedConsumer,
+} from '../../../../src/qualify/workloads/consumer.js';
 import { Crowd } from '../../../../src/qualify/workloads/crowd.js';
 import { LongPull } from '../../../../src/qualify/workloads/long-pull.js';
 import { PendingLimit } from '../../../../src/qualify/workloads/pending-limit.js';
@@ -400,7 +404,7 @@ onServers('consumers of a scenario', () => {
     );
     expect(summary.reasons).toEqual([]);
     expect(summary.notTested.join()).toContain('redeliveries to an idle worker');
-    expect(summary.notTested.join()).toContain(CALM_WORK);
+    expect(summary.notTested.join()).toContain(SLOW_COMMITS);
   });
 
   it.each([1, 2])(

@@ -65,6 +65,7 @@ async function naksFor(
     isFed: () => false,
     isAmidFault: () => true,
     isOnItsOwn: () => false,
+    schedule: (_, ask) => ask(),
     onBacklog: () => undefined,
     onHastened: () => undefined,
     onWait: null,
