@@ -239,8 +239,6 @@ it('a quick handler gets one signal, also if messages queue up behind a slow fir
   expect(pointsOf(baselineOf(messages), 'randomKill')).toMatchObject([
     { at: 'work', nth: 3 },
     { at: 'work', nth: 3, hold: 4 },
-    // They end together, as those of a batch do.
-    { nth: 1, amidNewer: true },
   ]);
 });
 
@@ -1561,26 +1559,43 @@ it('a publish is followed by the last message of the kind that is at work', () =
   ]);
 });
 
-it.each<[string, number[], Partial<KnownService>, object, boolean]>([
-  ['in a batch', [100, 100, 100, 100], {}, {}, true],
-  ['side by side', [20, 200, 100, 300], {}, {}, true],
-  ['in turn', [100, 200, 300, 400], {}, {}, false],
-  ['in a batch of two', [100, 100], {}, {}, false],
-  ['in a batch, with siblings', [100, 100, 100, 100], { hasSiblings: true }, {}, false],
-  ['in a batch, without help', [100, 100, 100, 100], {}, { redelivery: 'ackWait' }, false],
-])('a redelivery amid newer messages that end %s', (_, acksMs, service, arm, isPlanned) => {
+const AMID_NEWER = [
+  'killBeforeAck 1: 3',
+  'killBeforeAck 1: 1',
+  'killBeforeAck 2: 2',
+  'killBeforeAck 3: 1',
+  'killBeforeAck 1: 3, due',
+  'randomKill 1: 3',
+  'randomKill 1: 1',
+  'randomKill 2: 1',
+  'randomKill 3: 1',
+];
+const BATCH = [100, 100, 100, 100, 100];
+
+it.each<[string, number[], Partial<KnownService>, object, unknown]>([
+  ['in a batch', BATCH, {}, {}, AMID_NEWER],
+  ['side by side', [20, 60, 200, 400, 300], {}, {}, AMID_NEWER],
+  ['in turn', [100, 200, 300, 400, 500], {}, {}, []],
+  ['in a batch of two', [100, 100], {}, {}, []],
+  ['in a batch, with siblings', BATCH, { hasSiblings: true }, {}, []],
+  ['in a batch, without help', BATCH, {}, { redelivery: 'ackWait' }, []],
+  [
+    'in a batch after one from before the start',
+    BATCH,
+    { sentBefore: 1 },
+    {},
+    expect.arrayContaining(['killBeforeAck 2: 2, due', 'randomKill 2: 2']),
+  ],
+])('a redelivery amid newer messages that end %s', (_, acksMs, service, arm, planned) => {
   const messages = acksMs.map((ackedMs, at) => ({ subject: 'in.a', receivedMs: at, ackedMs }));
-  const options = { ...optionsOf('killBeforeAck', 'randomKill'), arm };
+  const options = { ...optionsOf('killBeforeAck', 'randomKill'), arm, extraPoints: 25 };
   const { trials } = planSearch(baselineOf(messages, service), options);
-  const first = { nth: 1, hold: 2 };
-  const all = [
-    { ...first, fault: 'killBeforeAck' },
-    { ...first, fault: 'killBeforeAck', dueAtStart: true },
-    { ...first, fault: 'randomKill', at: 'receive', delay: '1ms' },
-  ];
-  expect(trials.map(({ point }) => point).filter(({ amidNewer }) => amidNewer)).toMatchObject(
-    isPlanned ? all : [],
-  );
+  const found = trials.flatMap(({ point: { fault, nth, hold, amidNewer, dueAtStart } }) => {
+    if (amidNewer === undefined) return [];
+    expect(hold).toBe(nth! + 1);
+    return `${fault} ${nth!}: ${amidNewer}${dueAtStart === true ? ', due' : ''}`;
+  });
+  expect(found).toEqual(planned);
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {

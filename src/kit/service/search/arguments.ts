@@ -21,7 +21,6 @@ const FLAGS = [
   'amidMessages',
   'sameInstance',
   'dueAtStart',
-  'amidNewer',
   'refusedFirst',
   'staysOpen',
   'orderly',
@@ -49,6 +48,7 @@ export function checkPoint(point: FaultPoint): void {
     'refusedFor',
     'hangsFor',
     'confirmations',
+    'amidNewer',
     'laterRequests',
     ...FLAGS,
   ]);
@@ -116,11 +116,14 @@ export function checkPoint(point: FaultPoint): void {
       'arm',
       'dueAtStart needs a random kill, or one before an ack, a term, a reply or a publish',
     );
-  if (point.amidNewer === true && !(['killBeforeAck', 'randomKill'].includes(fault) && point.hold))
-    throw ruleError(
-      'arm',
-      "amidNewer needs fault: 'killBeforeAck' or 'randomKill', and a hold, such as hold: 2",
-    );
+  if (point.amidNewer !== undefined) {
+    parseCount('arm: amidNewer', point.amidNewer, { min: 1 });
+    if (!['killBeforeAck', 'randomKill'].includes(fault) || !point.hold)
+      throw ruleError(
+        'arm',
+        "amidNewer needs fault: 'killBeforeAck' or 'randomKill', and a hold, such as hold: 2",
+      );
+  }
   if (point.refusedFirst === true && (fault !== 'killBeforePublish' || point.dueAtStart === true))
     throw ruleError('arm', "refusedFirst needs fault: 'killBeforePublish', without dueAtStart");
   if (point.refusedFor !== undefined) {

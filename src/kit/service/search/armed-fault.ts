@@ -367,8 +367,8 @@ export class ArmedFault {
 
   /** The messages that a kill has left, and that later ones are to overtake. */
   get #leftBehind(): Step[] {
-    const { fault, dueAtStart = false, amidNewer = false } = this.#point;
-    if (this.#expected === null || dueAtStart || amidNewer || !leavesMessage(fault)) return [];
+    const { fault, dueAtStart = false, amidNewer = 0 } = this.#point;
+    if (this.#expected === null || dueAtStart || amidNewer > 0 || !leavesMessage(fault)) return [];
     return [...this.circumstances.inHand, ...(this.step === null ? [] : [this.step])];
   }
 

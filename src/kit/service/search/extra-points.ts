@@ -148,7 +148,7 @@ function atEach(
     );
 }
 
-function framesOf(
+export function framesOf(
   trigger: FaultTrigger,
   { name: service, steps }: KnownService,
   { streams }: Baseline,
@@ -172,8 +172,8 @@ export function withinLimit<Trial extends { readonly point: FaultPoint }>(
   trials: readonly Trial[],
   most: number,
 ): Set<Trial> {
-  const groups = groupBy(trials, ({ point: { fault, service, dueAtStart, hold } }) =>
-    JSON.stringify([fault, service, dueAtStart, hold === 0]),
+  const groups = groupBy(trials, ({ point: { fault, service, dueAtStart, amidNewer, hold } }) =>
+    JSON.stringify([fault, service, dueAtStart, amidNewer === undefined, hold === 0]),
   );
   return new Set(
     [...groups.values()].flatMap((own) => {

@@ -2,6 +2,7 @@
  * The faults of the search. A row says where a fault is injected, what it does, and which
  * observation proves that it made its situation. The manual's table is made from these rows.
  */
+import { amidNewerAtEach } from './amid-newer.js';
 import type { ExchangePart } from '../outside/exchanges.js';
 import { withinPaths } from './between-messages.js';
 import { alsoDueAtStart, alsoDueInHandlers } from './due-points.js';
@@ -33,7 +34,7 @@ import {
 } from './extra-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { alsoWithoutBreak, atFrames, FINAL_FRAMES } from './frame-points.js';
-import type { PointFinder } from './goal.js';
+import { allOf, type PointFinder } from './goal.js';
 import { overtakenAtEach } from './overtaking.js';
 import {
   FROM_THE_START,
@@ -110,12 +111,17 @@ function row<Seen extends Observed>({ effect, proof, ...facts }: Row<Seen>): Sea
 const kill = (on: Injection): Promise<ending.Ending> => ending.endProcess('SIGKILL', on);
 
 /** At the end of a handler, its message comes again. */
-function killBeforeEnd(at: FaultTrigger, happens: string, finds: string): SearchFault {
+function killBeforeEnd(
+  at: FaultTrigger,
+  happens: string,
+  finds: string,
+  ...more: PointFinder[]
+): SearchFault {
   return row({
     frame: { at, passes: false },
     hits: 'process',
     points: alsoDueAtStart(at, atFrames(at, { tries: 1, edges: ['first', 'last'] })),
-    extraPoints: alsoOvertaken(at, alsoDueAtStart(at, atEachEnd(at))),
+    extraPoints: allOf(alsoOvertaken(at, alsoDueAtStart(at, atEachEnd(at))), ...more),
     effect: killUntilDue,
     proof: whileDue(ending.endedWithoutTheFrame),
     happens,
@@ -162,6 +168,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     'ack',
     'The service is killed, and its ack is lost. In one more trial (`due at its start`), the message is due again before the service starts. That needs a single instance, and early redeliveries. A service that takes messages together also gets it [amid newer ones](#a-redelivery-amid-newer-messages).',
     'A redelivery is counted twice.',
+    amidNewerAtEach('killBeforeAck'),
   ),
   killAfterAck: killAfter('ack', 'ack', 3, 'It acknowledges before it writes.'),
   killBeforeTerm: killBeforeEnd(
@@ -339,6 +346,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     hits: 'process',
     points: alsoDueInHandlers('receive', inHandlers(THROUGHOUT, ['first', 'last'])),
+    extraPoints: amidNewerAtEach('randomKill'),
     effect: killUntilDue,
     proof: whileDue(ending.endedAtWork),
     happens:

@@ -74,6 +74,15 @@ export function goalsWith(fields: Point, goals: readonly Goal[]): Goal[] {
   }));
 }
 
+/** The goals that any of them finds. */
+export function allOf(...finders: readonly PointFinder[]): PointFinder {
+  return (setting) =>
+    finders.flatMap((find) => {
+      const goals = find(setting);
+      return 'cause' in goals ? [] : goals;
+    });
+}
+
 export function absent(reason: string): Absence {
   return { cause: 'notApplicable', reason };
 }

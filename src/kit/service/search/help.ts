@@ -52,7 +52,7 @@ export class Help {
   constructor(helped: Helped) {
     const { amidNewer, dueAtStart } = helped.point;
     this.#helped = helped;
-    this.#deferred = amidNewer === true && dueAtStart !== true ? new Map() : null;
+    this.#deferred = amidNewer !== undefined && dueAtStart !== true ? new Map() : null;
   }
 
   /** For how long after the fault the service has to do without help: `recoverWithin`, or 0. */
@@ -92,7 +92,7 @@ export class Help {
     void redeliverEarly(target, {
       slowestHandlerMs,
       awaitsReports: redelivery !== 'early' && LEAVE_TIMERS.includes(point.fault),
-      letsNewerPass: point.dueAtStart !== true && point.amidNewer !== true,
+      letsNewerPass: point.dueAtStart !== true && point.amidNewer === undefined,
       schedule: (message, ask) => this.#schedule(message, ask),
       isFed: (stream) => this.#isFed(stream),
       isAmidFault: () => point.fault === 'rollingRestart' && recovery.endedMs === Infinity,

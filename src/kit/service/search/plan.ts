@@ -2,7 +2,6 @@
 import { groupBy } from '../../../base/collections.js';
 import { createPrng } from '../../../base/prng.js';
 import { HTTP } from '../proxy/traffic.js';
-import { amidNewerGoals } from './amid-newer.js';
 import { backlogGoals } from './backlog.js';
 import type { Baseline } from './baseline.js';
 import { holdsPartOfItsBatch } from './batches.js';
@@ -126,11 +125,7 @@ function planRounds(baseline: Baseline, options: PlanOptions): AimedPlan {
     if ('cause' in goals) omitted.push({ fault, ...goals });
     const found = 'cause' in goals ? [] : goals;
     const queued = needsNoHold(fault, options) ? backlogGoals(fault, found, baseline) : [];
-    const overtaken = [
-      ...overtakenGoals(fault, found, baseline),
-      ...amidNewerGoals(fault, found, setting),
-    ];
-    const planned = [...found, ...queued, ...overtaken]
+    const planned = [...found, ...queued, ...overtakenGoals(fault, found, baseline)]
       .flatMap((goal) => [goal, ...inFullBatch(fault, goal, baseline, options)])
       .flatMap((goal) => [goal, ...atSameInstance(fault, goal, baseline, options)]);
     const ofSiblings = options.needsLaterWork

@@ -1,4 +1,5 @@
 /** A fault point as words, and as a line of code. */
+import { counted } from '../../../base/text.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { triggerOf } from './faults.js';
 import { responseOf } from './responses.js';
@@ -37,7 +38,7 @@ export function pointText(point: FaultPoint): string {
     point.together === true && 'together',
     point.alone === false && 'all connected',
     point.dueAtStart === true && 'due at its start',
-    point.amidNewer === true && 'amid newer messages',
+    point.amidNewer !== undefined && `amid ${counted(point.amidNewer, 'newer message')}`,
     point.staysOpen === true && 'open connection',
     point.begins === 'beforeResponse' && 'before the response',
     point.begins === 'afterResponse' && 'after the response',

@@ -90,17 +90,17 @@ onServers('the order and the pace of a test', () => {
       ['checks them all first', { fault: 'randomKill' }],
     ] as const)('a service that %s fails amid newer messages', async (MISTAKE, point) => {
       const pinned: SearchedTest = (context) => {
-        context.nats.arm({ ...point, hold: 2, amidNewer: true });
+        context.nats.arm({ ...point, hold: 2, amidNewer: 2 });
         return togetherTest(MISTAKE)(context);
       };
       await expect(withNats(pinned, searches.onOneServer())).rejects.toThrow("'a1' to be 'a3'");
     });
 
     it('a correct one passes there, with a proof', async () => {
-      const only = ['killBeforeAck'] as const;
-      const { verdict, lines, notTested } = await searches.search(togetherTest(''), { only });
+      const options = { only: ['killBeforeAck'], extraPoints: 1 } as const;
+      const { verdict, trials, notTested } = await searches.search(togetherTest(''), options);
       expect(verdict).toBe('ok');
-      expect(lines.filter((line) => line.includes('amid newer messages'))).toHaveLength(2);
+      expect(trials.filter(({ point }) => point?.amidNewer)).toHaveLength(2);
       expect(notTested.join()).not.toContain('newer messages');
     });
 

@@ -7,8 +7,6 @@ import { storingWhileDown } from './downtime.js';
 import { endProcess, type Ending } from './process.js';
 
 const FOR_THE_REPETITION = { withinMs: 3_000, everyMs: 20 };
-/** More would seldom be in hand together. */
-const NEWER_MAX = 25;
 
 interface Outage extends Ending {
   /** Whether the message was due again by the start. */
@@ -18,8 +16,8 @@ interface Outage extends Ending {
 /** @internal */
 export async function killUntilDue(on: Injection): Promise<Outage> {
   const { point, parts } = on;
-  const { dueAtStart = false, amidNewer = false } = point;
-  const left = dueAtStart || amidNewer ? leftBy(on) : undefined;
+  const { dueAtStart = false, amidNewer = 0 } = point;
+  const left = dueAtStart || amidNewer > 0 ? leftBy(on) : undefined;
   if (left === undefined) return { ...(await endProcess('SIGKILL', on)), wasDue: false };
   const { traffic, signal } = parts;
   const { stream, consumer, seq, label } = left;
@@ -29,7 +27,7 @@ export async function killUntilDue(on: Injection): Promise<Outage> {
     stream === undefined
       ? traffic.withoutResponders.has(label)
       : traffic.stream(stream).consumer(consumer!).hastened.has(seq!);
-  const storeNewer = amidNewer ? storingWhileDown(NEWER_MAX, on) : null;
+  const storeNewer = amidNewer > 0 ? storingWhileDown(amidNewer, on) : null;
   let wasDue = false;
   const ending = await endProcess('SIGKILL', on, async () => {
     if (stream !== undefined) on.helpNow();
@@ -40,7 +38,7 @@ export async function killUntilDue(on: Injection): Promise<Outage> {
   // The messages that are still held back would join that batch, and change its end.
   const isFinished = (): boolean =>
     stepsSince(left, on).some((step) => step.handling !== undefined && step.seq === seq);
-  if (amidNewer) await poll(FOR_THE_REPETITION, () => isFinished() || signal.aborted);
+  if (amidNewer > 0) await poll(FOR_THE_REPETITION, () => isFinished() || signal.aborted);
   return { ...ending, wasDue };
 }
 
@@ -50,16 +48,21 @@ export function whileDue(
 ): (outage: Outage, on: Injection) => Proof {
   return (outage, on) => {
     const proof = proofOf(outage, on);
-    const { dueAtStart = false, amidNewer = false } = on.point;
-    if (proof.miss !== null || !(dueAtStart || amidNewer)) return proof;
-    const left = leftBy(on);
-    if (amidNewer && left !== undefined && cameAmidNewer(left, on)) return proof;
-    if (!amidNewer && outage.wasDue) return proof;
-    const situation = amidNewer
-      ? `${nameOf(left)} right ${dueAtStart ? 'before' : 'behind'} newer messages`
-      : `${nameOf(left)} that is due when ${on.service.group} starts`;
+    if (proof.miss !== null) return proof;
+    if (on.point.amidNewer !== undefined) return withNewer(proof, on);
+    if (on.point.dueAtStart !== true || outage.wasDue) return proof;
+    const situation = `${nameOf(leftBy(on))} that is due when ${on.service.group} starts`;
     return { ...proof, notTested: [...proof.notTested, situation] };
   };
+}
+
+function withNewer(proof: Proof, on: Injection): Proof {
+  const left = leftBy(on);
+  const side = on.point.dueAtStart === true ? 'before' : 'behind';
+  const situation = `${nameOf(left)} right ${side} newer messages`;
+  return left !== undefined && cameAmidNewer(left, on)
+    ? { ...proof, tested: [...(proof.tested ?? []), situation] }
+    : { ...proof, notTested: [...proof.notTested, situation] };
 }
 
 /** Whether the service had it in hand together with a newer message, which came on the side that the point asks for. */

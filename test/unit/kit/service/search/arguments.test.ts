@@ -17,8 +17,6 @@ it.each([
   ['othersAlone', { fault: 'sigterm' }, { fault: 'loseAck' }],
   ['together', { fault: 'partition' }, { fault: 'partition', alone: true }],
   ['dueAtStart', { fault: 'randomKill' }, { fault: 'killAfterAck' }],
-  ['amidNewer', { fault: 'randomKill', hold: 2 }, { fault: 'killBeforeTerm', hold: 2 }],
-  ['amidNewer', { fault: 'killBeforeAck', hold: 2 }, { fault: 'killBeforeAck' }],
   ['orderly', { fault: 'loseDependencyResponse' }, { fault: 'dependencyOutage' }],
   ['idleClose', { fault: 'dependencyOutage', at: 'idle' }, { fault: 'dependencyOutage' }],
   ['staysOpen', { fault: 'losePublishAck' }, { fault: 'losePublish' }],
@@ -60,6 +58,9 @@ it.each([
 });
 
 it.each([
+  [{ fault: 'killBeforeTerm', hold: 2, amidNewer: 1 }, 'amidNewer needs'],
+  [{ fault: 'killBeforeAck', amidNewer: 1 }, 'amidNewer needs'],
+  [{ fault: 'randomKill', hold: 2, amidNewer: 0 }, 'arm: amidNewer'],
   [{ fault: 'killAfterPublish', refusedFirst: true }, 'refusedFirst needs'],
   [{ fault: 'killBeforePublish', refusedFirst: true, dueAtStart: true }, 'refusedFirst needs'],
   [{ fault: 'killBeforePublish', refusedFor: '2s' }, 'refusedFor needs'],
