@@ -191,6 +191,7 @@ export class Runner {
       void watch.tail(reader!, Math.max(1, monitor.furthest(name).last), signal);
     const blocks = new Blocks(bed, monitor, [...streams.values()]);
     const payloadMax = clients.admin.connection.info?.max_payload ?? 0;
+    await unlessAborted(this.#beforeFill([...streams.values()]), signal);
     await fillBlocks([...streams.values()], {
       payloadMax,
       blocksOf: blocks.of,
@@ -345,6 +346,12 @@ export class Runner {
         [{}, ...updatesOf(this.#plan, name)].map((changes) => ({ ...config, ...changes })),
       );
       await overfillIdleSubject(stream, configs);
+    });
+  }
+
+  async #beforeFill(streams: readonly TestedStream[]): Promise<void> {
+    await pLimit(PREPARED_AT_ONCE).map(streams, async ({ clients }) => {
+      for (const client of clients) await client.beforeFill?.(this.#plan.seed);
     });
   }
 

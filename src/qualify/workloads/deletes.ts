@@ -89,9 +89,13 @@ class Deletes implements Client {
   }
 
   /** A purge of all subjects removes the evidence of every other check, so the seeds take turns. */
-  async prepare(seed: number): Promise<void> {
+  async beforeFill(seed: number): Promise<void> {
+    if (seed % 2 === 1 && this.#removals.allows('deny_purge'))
+      this.#bounds = await this.#spareBounds();
+  }
+
+  async prepare(): Promise<void> {
     if (!this.#removals.allows('deny_purge')) return;
-    if (seed % 2 === 1) this.#bounds = await this.#spareBounds();
     this.#leftOut = [this.#bounds === null ? DEPTHS.spared : DEPTHS.deep];
     const isDone = await this.#purgeAndReuse().catch(() => false);
     if (!isDone && this.#removals.hasOwnSubjects) this.#leftOut.push(EARLY_PURGE);

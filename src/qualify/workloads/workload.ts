@@ -79,6 +79,8 @@ export interface Client {
   readonly progress?: number;
   /** What it could not test in this run, for the line `not tested:`. */
   readonly untested?: readonly string[];
+  /** Called before any block is filled, for messages that have to be the first. */
+  beforeFill?(seed: number): Promise<void>;
   /** Called before the load. What fails here is left untested. */
   prepare?(seed: number): void | Promise<void>;
   /** Its load during the faults. Afterwards one more step has to succeed, and later a series. */
