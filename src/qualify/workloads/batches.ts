@@ -99,13 +99,17 @@ class Batches implements Client {
       : this.#overlap());
   }
 
-  /** Real clients take their time, and there are several of them. Then come a batch that is only its commit, and one on a single subject. */
+  /** Real clients take their time, and others publish meanwhile. Then come a batch that is only its commit, and one on a single subject. */
   async #overlap(): Promise<string | null> {
     const both = [this.#begin(true), this.#begin(true)];
-    await sleep(OPEN_MS);
+    const { publisher } = this.#context;
+    const [plain] = await Promise.all([
+      publisher.send(publisher.nextSubject(), {}),
+      sleep(OPEN_MS),
+    ]);
     const failures = await Promise.all(both.map((each) => this.#commit(each)));
     const failure =
-      failures.find((each) => each !== null) ??
+      [plain.failure, ...failures].find((each) => each !== null) ??
       (await this.#commit(this.#open(true, 0))) ??
       (await this.#overfill());
     this.#hasOverlapped = failure === null;

@@ -142,18 +142,23 @@ export class LateRemovals {
     const length = (form === 'keep' ? WITH_KEPT : []).find((count) => count <= room) ?? 2;
     const keep = form === 'keep' ? Math.min(KEPT, length - 1) : 0;
     const longer = ownSubject(configs()[0]!, `${token}x`)!;
+    // A neighbour lies between the messages that go, and between those that are kept.
+    const own = Array<string>(length - 1).fill(subject);
+    const order = [...below, ...own, longer, subject, ...below.slice(0, 1)];
     const seqs: number[] = [];
-    for (const each of [...below, ...Array<string>(length).fill(subject), longer]) {
+    for (const each of order) {
       const { seq } = await publisher.publish(each, SIZE_MIN);
       if (seq === null) return;
       seqs.push(seq);
     }
+    const seqsOn = (name: string): number[] => seqs.filter((_, at) => order[at] === name);
     const request = { filter, ...(keep > 0 && { keep }) };
-    await this.#untilAnswered(() => this.#removals.purgeBy(request, seqs.at(-1 - keep)!, purged));
+    const bound = keep > 0 ? seqsOn(subject).at(-keep)! : seqs.at(-1)! + 1;
+    await this.#untilAnswered(() => this.#removals.purgeBy(request, bound, purged));
     // The neighbour has a single message, so these have nothing to remove.
     for (const all of form === 'keep' ? [2, 1] : [])
       await this.#untilAnswered(() =>
-        this.#removals.purgeBy({ filter: longer, keep: all }, seqs.at(-1)!, [longer]),
+        this.#removals.purgeBy({ filter: longer, keep: all }, seqsOn(longer)[0]!, [longer]),
       );
     this.#dueForms.delete(form);
   }

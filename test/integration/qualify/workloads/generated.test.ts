@@ -82,7 +82,10 @@ async function run(
   setFaults(false);
   for (const consumer of consumers) await consumer.settings.create();
   await publisher.mark();
-  if (turn !== undefined) for (const client of stream.clients) await client.prepare?.(turn);
+  for (const client of turn === undefined ? [] : stream.clients) {
+    await client.beforeFill?.(turn!);
+    await client.prepare?.(turn!);
+  }
   const inspected: (Obstacle | null)[] = [];
   let failures: (string | null)[] = [];
   let hasLapsed = false;
@@ -245,10 +248,14 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['purges as many as it has to keep', 'revived', LATE_PURGES],
   ['keeps nothing of too few', 'lost', LATE_PURGES],
   ['keeps nothing of just enough', 'lost', LATE_PURGES],
+  ['keeps by sequence', 'lost', LATE_PURGES],
+  ['purges what lies between', 'lost', LATE_PURGES],
+  ['drops open batches at a plain message', 'unavailable', { workloads: ['batches'] }],
   ['keeps only one', 'lost', LATE_PURGES],
   ['purges one token for a >', 'revived', DEEP_PURGES],
   ['purges all tokens for a *', 'lost', DEEP_PURGES],
   ['purges the first subject of a wildcard', 'revived', DEEP_PURGES],
+  ['purges one of each subject for a wildcard', 'revived', DEEP_PURGES],
   ['purges a wildcard literally', 'revived', DEEP_PURGES],
   ['purges the subject before a wildcard', 'lost', DEEP_PURGES],
   ['finds an old message only at the second attempt', 'misreported', LATE_PURGES],

@@ -232,6 +232,15 @@ export class Model {
     const all = [...this.messages.values()];
     const selected = all.filter(({ seq, subject }) => seq < below && selects(subject));
     const { length } = selected;
+    const isBetween = (seq: number): boolean =>
+      below === Infinity &&
+      seq > (selected[0]?.seq ?? Infinity) &&
+      seq < selected.at(-1)!.seq &&
+      this.#has('purges what lies between');
+    const isSpared = ({ seq, subject }: Stored): boolean =>
+      /\.[*>]$/.test(pattern) &&
+      selected.some((each) => each.subject === subject && each.seq < seq) &&
+      this.#has('purges one of each subject for a wildcard');
     const spare = keep - this.#on(filter ?? '').length;
     const keepsNothing =
       keep > 0 &&
@@ -241,6 +250,7 @@ export class Model {
       const counted = this.#has('keeps the last of all subjects') ? all : selected;
       below = counted.at(-keep - Number(this.#has('keeps one too many')))?.seq ?? 0;
       if (this.#has('purges as many as it has to keep')) below = selected[keep]?.seq ?? Infinity;
+      if (this.#has('keeps by sequence')) below = (selected.at(-1)?.seq ?? 0) - keep + 1;
       if (this.#has('keeps only one')) below = selected.at(-1)?.seq ?? 0;
     }
     if (this.#has('refuses purges') || (length > 1 && this.#has('purges one message at most')))
@@ -251,9 +261,11 @@ export class Model {
       if (this.#overSeq < Infinity && this.#has(`ends late purges of ${kind} one too soon`))
         below--;
       if (this.isLossy && filter === undefined && this.#has('forgets a purge in a fault')) return;
-      for (const { seq, subject } of this.messages.values())
-        if (seq < below && selects(subject) && !this.#has('ignores removals'))
-          this.messages.delete(seq);
+      for (const each of this.messages.values()) {
+        const isMeant = (each.seq < below && selects(each.subject)) || isBetween(each.seq);
+        if (isMeant && !isSpared(each) && !this.#has('ignores removals'))
+          this.messages.delete(each.seq);
+      }
       if (
         this.#overSeq < Infinity &&
         length > 1 &&
@@ -321,6 +333,7 @@ export class Model {
   #take(message: Message): Json {
     const header = (name: string): string => message.headers?.get(`Nats-${name}`) ?? '';
     if (header('Batch-Id') !== '') return this.#stage(message, header);
+    if (this.#has('drops open batches at a plain message')) this.#batches.clear();
     const [id, expected] = [header('Msg-Id'), header('Expected-Last-Subject-Sequence')];
     if (this.#knows(id) && this.#has('names no sequence')) return { seq: 0, duplicate: true };
     if (id === 'id-2' && this.#refusals < 2 && this.#has('keeps the id of a lost message'))
@@ -473,7 +486,7 @@ export class Model {
       (!this.isLossy && isAtEnd && this.#has('overlooks a late gap before the commit'))
     )
       for (const each of staged) this.#store(each);
-    return { error: { code: 400 } };
+    return this.#has('drops open batches at a plain message') ? REFUSED : { error: { code: 400 } };
   }
 
   #store({ subject, payload, headers }: Message, lifeMs = Infinity): number {
