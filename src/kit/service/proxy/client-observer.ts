@@ -4,6 +4,7 @@ import { attempt } from '../../../base/errors.js';
 import { objectOf, type Json } from '../../../base/json.js';
 import { isSeq } from '../../../base/seq.js';
 import { headerPairs } from '../../../nats/jetstream/batches.js';
+import { parseSourceHeader } from '../../../verify/sources/source-header.js';
 import { timestamp } from '../clock.js';
 import { isNamedHeartbeat, KEY_PREFIX } from '../heartbeats.js';
 import { byName, StreamMessage } from '../messages.js';
@@ -418,6 +419,7 @@ export class ClientObserver implements ConnectionObserver {
     const step = {
       ...stepOf('delivery', frame.subject, delivery),
       ...content,
+      ...originalIn(frame.headers),
       ...(delivery.attempt > 1 && own.hastened.has(seq) && { isEarly: true }),
     };
     // The end of a process may be known before that of its connection.
@@ -529,6 +531,12 @@ function stepOf(
 function removalIn(headers: string): Pick<Step, 'removesKey'> {
   const operation = KEY_REMOVAL.exec(headers)?.[1];
   return operation === undefined ? {} : { removesKey: operation.toUpperCase() };
+}
+
+function originalIn(headers: string): Pick<Step, 'copyOf'> {
+  const source = parseSourceHeader(Buffer.from(headers));
+  if (source === null) return {};
+  return { copyOf: storedLabel({ stream: source.index.split(':')[0]!, seq: source.seq }) };
 }
 
 function operationIn(headers: string): Pick<Step, 'removesKey' | 'createsKey'> {

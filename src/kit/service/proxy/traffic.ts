@@ -49,6 +49,8 @@ export interface Step {
   readonly attempt?: number;
   /** Of a delivery and its answer: the same for those with its subject and body. */
   readonly fingerprint?: string;
+  /** Of a delivery from a stream with sources: the label of its message in the source. */
+  readonly copyOf?: string;
   /** Of a request: a digest of its headers, which may be all that tells it from another. */
   readonly headersDigest?: string;
   /** Of a request and its reply: tells it from equal requests that are open too. */

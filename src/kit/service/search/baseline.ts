@@ -6,7 +6,7 @@ import { isDurable } from '../../../testbed/client.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { isAdvisory } from '../proxy/subjects.js';
-import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
+import { HTTP, inputsIn, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { withTermsDownstream } from './downstream.js';
 import { withDuplicates } from './duplicates.js';
@@ -131,6 +131,9 @@ export async function observeBaseline(
   const sentBeforeAny = (all: typeof instances): number =>
     minOf(all.map(({ name }) => traffic.sentAtReady.get(name) ?? traffic.sentByTest));
   const marked = withTermsDownstream(traffic.steps);
+  const originals = new Map(inputsIn(marked).map(({ label, copyOf }) => [label, copyOf]));
+  const sentAs = (label: string): number | undefined =>
+    traffic.sentAs.get(label) ?? traffic.sentAs.get(originals.get(label) ?? label);
   const services = [...new Set(instances.map(({ group }) => group))].map((name) => {
     const own = instances.filter(({ group }) => group === name);
     const names = own.map((instance) => instance.name);
@@ -141,7 +144,7 @@ export async function observeBaseline(
       .flatMap(({ subscriptions }) => [...subscriptions.values()]);
     const steps = marked
       .filter(({ service }) => names.includes(service))
-      .map((step) => ({ ...step, ...defined({ sentAs: traffic.sentAs.get(step.label) }) }));
+      .map((step) => ({ ...step, ...defined({ sentAs: sentAs(step.label) }) }));
     const sentBefore = sentBeforeAny(own);
     return {
       name,

@@ -6,7 +6,7 @@ import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
  * Returns the number of the test's message to which a step belongs, from 1. Undefined: the test has
  * not sent it since its first service started.
  *
- * A stream tells where it has stored each one. Requests, core messages and copies in other streams
+ * A stream tells where it has stored each one. Requests, core messages and those of a mirror
  * are matched by their subject and their order.
  *
  * @param sends  the subjects of the test's messages, in order

@@ -29,13 +29,19 @@ function relayTest(MISTAKE: string, writer: 'service' | 'test'): SearchedTest {
   };
 }
 
-/** The last job is of another key, so that it repairs nothing. */
-function togetherTest(MISTAKE: string): SearchedTest {
+/** The last job is of another key, so that it repairs nothing. The service does not get an `x`. */
+function togetherTest(MISTAKE: string, isRenamed = false): SearchedTest {
   return async ({ nats }) => {
-    const stream = await nats.stream(JOBS);
+    const prefix = isRenamed ? 'in' : 'jobs';
+    const stream = await nats.stream(isRenamed ? { name: 'IN', subjects: ['in.>'] } : JOBS);
+    const source = { name: 'IN', subject_transforms: [{ src: 'in.>', dest: 'jobs.>' }] };
+    if (isRenamed) await nats.stream({ name: 'JOBS', sources: [source] });
     const env = { MISTAKE, BOOKS: `${nats.dir}/books` };
     await nats.service(['node', 'together.mjs'], { ...IN_FIXTURES, env });
-    await stream.publish(['a1', 'a2', 'a3', 'b1'].map((body) => ({ subject: 'jobs.a', body })));
+    const bodies = isRenamed ? ['a1', 'a2', 'a3', 'b1'] : ['a1', 'x', 'x', 'a2', 'a3', 'b1'];
+    await stream.publish(
+      bodies.map((body) => ({ subject: `${prefix}.${body === 'x' ? 'x' : 'a'}`, body })),
+    );
     await nats.settled();
     const books = readFileSync(env.BOOKS, 'utf8').split('\n');
     expect(books.findLast((line) => line.startsWith('a'))).toBe('a3');
@@ -96,9 +102,9 @@ onServers('the order and the pace of a test', () => {
       await expect(withNats(pinned, searches.onOneServer())).rejects.toThrow("'a1' to be 'a3'");
     });
 
-    it('a correct one passes there, with a proof', async () => {
+    it('a correct one passes there with a proof, also on a stream that renames its source', async () => {
       const options = { only: ['killBeforeAck'], extraPoints: 1 } as const;
-      const { verdict, trials, notTested } = await searches.search(togetherTest(''), options);
+      const { verdict, trials, notTested } = await searches.search(togetherTest('', true), options);
       expect(verdict).toBe('ok');
       expect(trials.filter(({ point }) => point?.amidNewer)).toHaveLength(2);
       expect(notTested.join()).not.toContain('newer messages');

@@ -10,6 +10,7 @@ import {
   type ListedConsumer,
 } from '../../../../testbed/client.js';
 import { matches } from '../../../../verify/selection.js';
+import type { Step } from '../../proxy/traffic.js';
 import type { Destination } from '../../test-parts.js';
 import { isAtRest } from '../fault-point.js';
 import { asHarness, type Injection, type Proof } from '../injection.js';
@@ -22,13 +23,15 @@ const FOR_A_HELD_MESSAGE = { withinMs: 1_000, everyMs: 10 };
 const FOR_THE_STREAM = { withinMs: 5_000, everyMs: 20 };
 /** The test may have no message at all for a durable. */
 const MESSAGES_MAX = 100;
+/** A service can also name the sequence or the time of the last message. */
+const MAY_BEGIN_AT_THE_LAST = ['last', 'by_start_sequence', 'by_start_time'];
 
 interface Stop extends Ending {
   /** Those that it read; none: it was at work, or reads no stream. */
   readonly consumers: readonly ListedConsumer[];
   /** Those for which a message was stored while it was down. */
   readonly served: readonly ListedConsumer[];
-  /** Those that begin with the last message, and got a second one. */
+  /** Those that may begin with the last message, and got a second one. */
   readonly servedTwice?: readonly ListedConsumer[];
 }
 
@@ -57,7 +60,7 @@ export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
     // Such a consumer would also get a single message if the service had deleted it.
     servedTwice = await asHarness(
       storeForEach(
-        served.filter((each) => startOf(each) === 'last'),
+        served.filter((each) => MAY_BEGIN_AT_THE_LAST.includes(startOf(each))),
         isKept,
         on,
       ),
@@ -174,10 +177,7 @@ async function storeForEach(
       if (!signal.aborted && (await hasMessageAfter(seq, durable, on))) waiting.delete(durable);
   };
   const fits = (to: Destination | null): to is Destination => to !== null && isKept(to);
-  // A message on a stream that it does not read may be passed on to one that it does.
-  const mayArrive = (to: Destination): boolean =>
-    durables.every(({ stream }) => stream !== to.stream) ||
-    [...waiting.keys()].some((each) => isFor(each, to));
+  const mayArrive = (to: Destination): boolean => mayReach([...waiting.keys()], to, durables);
   let patienceMs = FOR_THE_STREAM.withinMs;
   for (let count = 0; count < MESSAGES_MAX && waiting.size > 0 && !signal.aborted; count++) {
     const { size } = waiting;
@@ -193,20 +193,38 @@ async function storeForEach(
 }
 
 /**
- * Call it before the service ends. The result lets up to `count` of the test's messages through.
+ * Call it before the service ends. The result lets the test's messages through until `count` can be for that consumer.
  *
  * @internal
  */
-export function storingWhileDown(count: number, on: Injection): () => Promise<void> {
+export function storingWhileDown(
+  count: number,
+  { stream, consumer }: Pick<Step, 'stream' | 'consumer'>,
+  on: Injection,
+): () => Promise<void> {
   const keepsRuleWith = keepsRule(on);
   return async () => {
-    const isKept = keepsRuleWith(await asHarness(consumersOf(on)));
+    const all = await asHarness(consumersOf(on));
+    const own = all.filter((each) => each.stream === stream && each.name === consumer);
+    const isKept = keepsRuleWith(all);
     await untilHeld(on);
-    for (let left = count; left > 0 && !on.parts.signal.aborted; left--) {
-      if (on.gate.letOneThrough((to) => to !== null && isKept(to)) === null) return;
+    let left = count;
+    for (let sent = 0; left > 0 && sent < MESSAGES_MAX && !on.parts.signal.aborted; sent++) {
+      const to = on.gate.letOneThrough((each) => each !== null && isKept(each))?.destination;
+      if (!to) return;
+      if (mayReach(own, to, all)) left--;
       await untilHeld(on);
     }
   };
+}
+
+/** A message on a stream that none of `all` reads may be passed on to one that they do. */
+function mayReach(
+  some: readonly ListedConsumer[],
+  to: Destination,
+  all: readonly ListedConsumer[],
+): boolean {
+  return all.every(({ stream }) => stream !== to.stream) || some.some((each) => isFor(each, to));
 }
 
 /** Waits until each message that the test is sending is stored or held back. */

@@ -7,10 +7,13 @@ import { storingWhileDown } from './downtime.js';
 import { endProcess, type Ending } from './process.js';
 
 const FOR_THE_REPETITION = { withinMs: 3_000, everyMs: 20 };
+const FOR_ITS_END = { withinMs: 10_000, everyMs: 20 };
 
 interface Outage extends Ending {
   /** Whether the message was due again by the start. */
   readonly wasDue: boolean;
+  /** Amid newer ones: whether it was finished before further messages came. */
+  readonly wasFinished?: boolean;
 }
 
 /** @internal */
@@ -27,7 +30,7 @@ export async function killUntilDue(on: Injection): Promise<Outage> {
     stream === undefined
       ? traffic.withoutResponders.has(label)
       : traffic.stream(stream).consumer(consumer!).hastened.has(seq!);
-  const storeNewer = amidNewer > 0 ? storingWhileDown(amidNewer, on) : null;
+  const storeNewer = amidNewer > 0 ? storingWhileDown(amidNewer, left, on) : null;
   let wasDue = false;
   const ending = await endProcess('SIGKILL', on, async () => {
     if (stream !== undefined) on.helpNow();
@@ -35,11 +38,28 @@ export async function killUntilDue(on: Injection): Promise<Outage> {
     wasDue = isDue();
     await storeNewer?.();
   });
-  // The messages that are still held back would join that batch, and change its end.
-  const isFinished = (): boolean =>
-    stepsSince(left, on).some((step) => step.handling !== undefined && step.seq === seq);
-  if (amidNewer > 0) await poll(FOR_THE_REPETITION, () => isFinished() || signal.aborted);
-  return { ...ending, wasDue };
+  return {
+    ...ending,
+    wasDue,
+    ...(amidNewer > 0 && { wasFinished: await untilFinished(left, on) }),
+  };
+}
+
+/** The messages that are still held back would join the batch of the redelivery, and change its end. */
+async function untilFinished(left: Step, on: Injection): Promise<boolean> {
+  const has = (fits: (step: Step) => boolean) => (): boolean =>
+    on.parts.signal.aborted ||
+    stepsSince(left, on).some((step) => step.seq === left.seq && fits(step));
+  return (
+    (await poll(
+      FOR_THE_REPETITION,
+      has(({ kind }) => kind === 'delivery'),
+    )) &&
+    (await poll(
+      FOR_ITS_END,
+      has(({ handling }) => handling !== undefined),
+    ))
+  );
 }
 
 /** @internal */
@@ -49,18 +69,18 @@ export function whileDue(
   return (outage, on) => {
     const proof = proofOf(outage, on);
     if (proof.miss !== null) return proof;
-    if (on.point.amidNewer !== undefined) return withNewer(proof, on);
+    if (on.point.amidNewer !== undefined) return withNewer(proof, outage, on);
     if (on.point.dueAtStart !== true || outage.wasDue) return proof;
     const situation = `${nameOf(leftBy(on))} that is due when ${on.service.group} starts`;
     return { ...proof, notTested: [...proof.notTested, situation] };
   };
 }
 
-function withNewer(proof: Proof, on: Injection): Proof {
+function withNewer(proof: Proof, { wasFinished }: Outage, on: Injection): Proof {
   const left = leftBy(on);
   const side = on.point.dueAtStart === true ? 'before' : 'behind';
   const situation = `${nameOf(left)} right ${side} newer messages`;
-  return left !== undefined && cameAmidNewer(left, on)
+  return left !== undefined && wasFinished === true && cameAmidNewer(left, on)
     ? { ...proof, tested: [...(proof.tested ?? []), situation] }
     : { ...proof, notTested: [...proof.notTested, situation] };
 }
