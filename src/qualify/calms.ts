@@ -4,6 +4,7 @@ import { DELIVERED_WITHIN_MS, dutiesOf, type Duty } from './duties.js';
 import { AFTERMATH_MS, hasPaused, lapsesOf, partsIn, removalsIn } from './lapses.js';
 import type { TestedStream } from './stream.js';
 import { CALM_WORK, SLOW_FAULT } from './untested.js';
+import { SLOW_COMMITS } from './workloads/consumer.js';
 
 /** Call it after the checks, which belong to the last calm. */
 export function untestedInCalms(stream: TestedStream, disturbances: Disturbances): string[] {
@@ -32,7 +33,12 @@ export function untestedInCalms(stream: TestedStream, disturbances: Disturbances
         lapsesOf(part, span, stream).length > 0 || hasPaused(whileDue(part, overMs), fromMs),
     );
   });
-  return [...(hasFailed ? [CALM_WORK] : []), ...(disturbances.hadSlowAttempt ? [SLOW_FAULT] : [])];
+  // A comparison counts those as work that has failed.
+  const hasLost = stream.untested.includes(SLOW_COMMITS);
+  return [
+    ...(hasFailed || hasLost ? [CALM_WORK] : []),
+    ...(disturbances.hadSlowAttempt ? [SLOW_FAULT] : []),
+  ];
 }
 
 /** Messages are rare after the load, so a wait counts then only if its message is known to have stayed. */

@@ -193,7 +193,6 @@ export const SKIPPABLE = {
 /** The topics that a comparison counts, each with what has happened. */
 export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   [CALM_WORK, 'work failed, paused or fell behind without a fault'],
-  [SLOW_COMMITS, 'a consumer lost deliveries while it was slow to commit'],
   [OLD_CONNECTIONS, 'a connection broke while its server was running'],
   [PERMANENT_ERRORS, 'a publish got a permanent error that no limit explains'],
   [IDS_AT_ONCE, 'the second of two publishes of an id at once failed'],
@@ -212,6 +211,7 @@ const EXCUSED = [
   REPEATED,
   EARLY_LOSS,
   SLOW_FAULT,
+  SLOW_COMMITS,
   SKIPPABLE.writes,
   SKIPPABLE.expiry,
   SKIPPABLE.newestOfOrigin,

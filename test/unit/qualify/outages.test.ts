@@ -88,6 +88,7 @@ function streamOf(
   return {
     name: 'S',
     config: { name: 'S' },
+    untested: [],
     origin: null,
     origins: [],
     ledger: { messages },

@@ -157,6 +157,7 @@ function runOf(part: Part, given: Given): Parameters<typeof pausesOf> {
     markers: new Map(given.isMarked === true ? messages.map(({ id }) => [id + 1, {}]) : []),
     updates: new Map([['{}', attempts('refused update')]]),
     steps: new Map([[given.workload ?? 'deletes', attempts('workload')]]),
+    untested: [],
     consumers: [
       {
         name: 'books',

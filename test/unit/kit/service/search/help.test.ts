@@ -20,6 +20,7 @@ function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []):
   const steps = stepsOf(messages);
   for (const step of steps) recovery.add(step);
   return new Help({
+    point: { fault: 'killBeforeAck' },
     recovery,
     options: { recoverWithin: '2s' },
     target: { parts: { traffic: { steps, failedPublishes } } },
