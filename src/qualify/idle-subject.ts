@@ -26,7 +26,7 @@ export async function overfillIdleSubject(
   await Promise.all(Array.from({ length }, () => publisher.send(subject, {})));
 }
 
-/** How many messages take a subject past the limit of each of these. 0: there is none, it is too high, or they can be refused. */
+/** How many messages exceed `max_msgs_per_subject` in all these configurations. 0: no limit is low enough, or the stream can refuse messages. */
 export function overfillOf(configs: readonly Json[]): number {
   const limits = configs
     .map((each) => limitOf(each, 'max_msgs_per_subject'))

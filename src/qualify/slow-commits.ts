@@ -16,7 +16,7 @@ const LOOKS_MS_MAX = 2 * POLL_MS;
 export interface Look {
   readonly fromMs: number;
   readonly untilMs: number;
-  /** What each server has reported of each of its groups. */
+  /** One entry for each replica of each consumer. */
   readonly groups: readonly GroupProgress[];
 }
 

@@ -70,7 +70,7 @@ class MessageIds implements Client {
   readonly #ids: Id[] = [];
   /** The sequences that answers "duplicate" have named long after the window. */
   readonly #outlived: number[] = [];
-  /** Those that they have named after the faults, although the id had been stored anew. */
+  /** The old sequences that answers "duplicate" have named after their id was stored again. */
   readonly #superseded: number[] = [];
   /** The acknowledged sequences that a later answer "duplicate" did not name. */
   readonly #unnamed = new Set<number>();
