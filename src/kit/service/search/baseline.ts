@@ -2,12 +2,12 @@
 import { defined, maxOf, minOf } from '../../../base/collections.js';
 import { numberOf, objectOf } from '../../../base/json.js';
 import { isReplicated } from '../../../nats/jetstream/descriptions.js';
-import { isDurable } from '../../../testbed/client.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { isAdvisory } from '../proxy/subjects.js';
 import { HTTP, inputsIn, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
+import { actsAsDurable } from './consumers.js';
 import { withTermsDownstream } from './downstream.js';
 import { withDuplicates } from './duplicates.js';
 import { expiryMsOf } from './expiry.js';
@@ -117,7 +117,7 @@ export async function observeBaseline(
     return {
       name,
       subjects,
-      durables: own.filter(isDurable).map((consumer) => consumer.name),
+      durables: own.filter((each) => actsAsDurable(each, null)).map((each) => each.name),
       isReplicated: isReplicated(info),
       hasConsumer: own.length > 0,
       hasReplicatedConsumer: own.some((consumer) => isReplicated(consumer.info)),

@@ -1,11 +1,14 @@
 /** Follows a service's consumers across restarts, after which an ephemeral one has a new name. */
 import { objectOf, textOf, type Json } from '../../../base/json.js';
-import { filtersOf, type ListedConsumer } from '../../../testbed/client.js';
+import { filtersOf, isDurable, type ListedConsumer } from '../../../testbed/client.js';
 import type { Step, Traffic } from '../proxy/traffic.js';
+import { expiryMsOf } from './expiry.js';
 import { isChosen, withoutIds } from './sites.js';
 
 /** Servers and clients make up names of this length, and about one in 300 looks like a word. */
 const MADE_UP_LENGTH = 8;
+/** No service is down for that long. */
+const KEPT_MS_MIN = 30_000;
 
 type Names = Traffic['earlierConsumers'];
 
@@ -16,7 +19,18 @@ export function identityOf(name: string, config: Json, earlier: Names): string {
   return filtersOf({ config }).map(withoutIds).join(' ');
 }
 
-/** The same for a consumer that the proxies have seen. */
+/** Whether it keeps messages for a service that is down: a durable, or one with a name that is used as such. */
+export function actsAsDurable(consumer: ListedConsumer, earlier: Names): boolean {
+  const config = objectOf(consumer.info['config']);
+  return (
+    isDurable(consumer) ||
+    (identityOf(consumer.name, config, earlier) === consumer.name &&
+      config['ack_policy'] !== 'none' &&
+      expiryMsOf(consumer) >= KEPT_MS_MIN)
+  );
+}
+
+/** The identity of a consumer that the proxies have seen. */
 export function identityIn(
   traffic: Traffic,
   { stream, consumer }: Pick<Step, 'stream' | 'consumer'>,

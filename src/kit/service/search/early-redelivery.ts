@@ -7,11 +7,12 @@ import { numberOf, objectOf, type Json } from '../../../base/json.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
-import { isDurable, listConsumers, type ListedConsumer } from '../../../testbed/client.js';
+import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import type { Step } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
 import { DEFAULT_ACK_WAIT_MS, type ConsumerRecord } from '../records.js';
 import type { Service } from '../service.js';
+import { actsAsDurable } from './consumers.js';
 import { mayBeAtWork } from './holder.js';
 import type { FaultTarget } from './injection.js';
 import { timeLimitsOf, whyNotYet, whyWait } from './time-limits.js';
@@ -80,6 +81,7 @@ export async function redeliverEarly(
   const round = async (admin: JetStreamAdmin): Promise<void> => {
     const lookedMs = Date.now();
     const consumers = await listConsumers(admin);
+    const durables = consumers.filter((each) => actsAsDurable(each, traffic.earlierConsumers));
     for (const consumer of consumers) {
       const { stream, name, info } = consumer;
       const config = objectOf(info['config']);
@@ -111,7 +113,7 @@ export async function redeliverEarly(
         if (mayActLater || (underWay > 0 && underWay < pending)) continue;
       }
       const mayWait = letsNewerPass && !isCumulative && Date.now() < fromMs + OTHER_STAGES_MS;
-      if (mayWait && services.some((each) => worksElsewhere(each, consumer, consumers, fromMs)))
+      if (mayWait && services.some((each) => worksElsewhere(each, consumer, durables, fromMs)))
         continue;
       const times = onWait && (await timeLimitsOf(stream, traffic, admin));
       const withinMs = parsePositiveDuration('within', defaultWithin());
@@ -173,19 +175,16 @@ function countUnderWay(record: ConsumerRecord, config: Json, floor: number, last
 function worksElsewhere(
   { proxies: { observer } }: Service,
   own: ListedConsumer,
-  all: readonly ListedConsumer[],
+  durables: readonly ListedConsumer[],
   sinceMs: number,
 ): boolean {
   const { current } = observer.process.inHand;
   const isOwn = current?.step.stream === own.stream && current.step.consumer === own.name;
   return (
     (current !== null && !isOwn && current.beganMs! >= sinceMs) ||
-    all.some(
+    durables.some(
       (each) =>
-        each !== own &&
-        isDurable(each) &&
-        observer.reads(each.stream, each.name) &&
-        hasNewerToDeliver(each.info),
+        each !== own && observer.reads(each.stream, each.name) && hasNewerToDeliver(each.info),
     )
   );
 }

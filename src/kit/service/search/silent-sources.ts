@@ -1,8 +1,8 @@
 /** The watches and consumers that delivered nothing. They leave no step, so no point or proof knows them. */
-import { isDurable, type ListedConsumer } from '../../../testbed/client.js';
+import type { ListedConsumer } from '../../../testbed/client.js';
 import type { Traffic } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
-import { identityIn } from './consumers.js';
+import { actsAsDurable, identityIn } from './consumers.js';
 import type { Source } from './sites.js';
 
 /**
@@ -24,7 +24,7 @@ export function silentSourcesOf(
       .map(keyOf),
   );
   const durables = consumers
-    .filter(isDurable)
+    .filter((each) => actsAsDurable(each, traffic.earlierConsumers))
     .map(({ stream, name }) => ({ stream, consumer: name }));
   return instances
     .flatMap(({ proxies: { observer } }) => [

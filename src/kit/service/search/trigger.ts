@@ -5,6 +5,7 @@ import type { Step } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import { AimedFrame, type Aim } from './aimed-frame.js';
 import type { Baseline } from './baseline.js';
+import { actsAsDurable } from './consumers.js';
 import { fits, type Shape } from './exchange-shapes.js';
 import { isAtRest, type FaultPoint, type FaultTrigger } from './fault-point.js';
 import { FAULTS, triggerOf } from './faults.js';
@@ -180,8 +181,9 @@ export class Trigger {
 
   #isDurable({ stream, consumer }: Step): boolean {
     if (stream === undefined || consumer === undefined) return false;
-    const { config } = this.#setting.target.parts.traffic.stream(stream).consumer(consumer);
-    return config['durable_name'] !== undefined;
+    const { traffic } = this.#setting.target.parts;
+    const { config } = traffic.stream(stream).consumer(consumer);
+    return actsAsDurable({ stream, name: consumer, info: { config } }, traffic.earlierConsumers);
   }
 
   /** Counts the trigger. */

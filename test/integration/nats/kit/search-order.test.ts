@@ -30,13 +30,13 @@ function relayTest(MISTAKE: string, writer: 'service' | 'test'): SearchedTest {
 }
 
 /** The last job is of another key, so that it repairs nothing. The service does not get an `x`. */
-function togetherTest(MISTAKE: string, isRenamed = false): SearchedTest {
+function togetherTest(MISTAKE: string, { isRenamed = false, isNamed = false } = {}): SearchedTest {
   return async ({ nats }) => {
     const prefix = isRenamed ? 'in' : 'jobs';
     const stream = await nats.stream(isRenamed ? { name: 'IN', subjects: ['in.>'] } : JOBS);
     const source = { name: 'IN', subject_transforms: [{ src: 'in.>', dest: 'jobs.>' }] };
     if (isRenamed) await nats.stream({ name: 'JOBS', sources: [source] });
-    const env = { MISTAKE, BOOKS: `${nats.dir}/books` };
+    const env = { MISTAKE, IS_NAMED: isNamed ? 'yes' : '', BOOKS: `${nats.dir}/books` };
     await nats.service(['node', 'together.mjs'], { ...IN_FIXTURES, env });
     const bodies = isRenamed ? ['a1', 'a2', 'a3', 'b1'] : ['a1', 'x', 'x', 'a2', 'a3', 'b1'];
     await stream.publish(
@@ -102,9 +102,25 @@ onServers('the order and the pace of a test', () => {
       await expect(withNats(pinned, searches.onOneServer())).rejects.toThrow("'a1' to be 'a3'");
     });
 
+    it.each([
+      ['names a batch by its last', 'violated'],
+      ['', 'ok'],
+    ])('a consumer that has only a name counts as durable: %j is %s', async (MISTAKE, expected) => {
+      const options = { only: ['killBeforeAck'], extraPoints: 2 } as const;
+      const { verdict, trials } = await searches.search(
+        togetherTest(MISTAKE, { isNamed: true }),
+        options,
+      );
+      expect(verdict).toBe(expected);
+      expect(trials.some(({ point }) => point?.dueAtStart)).toBe(true);
+    });
+
     it('a correct one passes there with a proof, also on a stream that renames its source', async () => {
       const options = { only: ['killBeforeAck'], extraPoints: 1 } as const;
-      const { verdict, trials, notTested } = await searches.search(togetherTest('', true), options);
+      const { verdict, trials, notTested } = await searches.search(
+        togetherTest('', { isRenamed: true }),
+        options,
+      );
       expect(verdict).toBe('ok');
       expect(trials.filter(({ point }) => point?.amidNewer)).toHaveLength(2);
       expect(notTested.join()).not.toContain('newer messages');

@@ -12,6 +12,7 @@ import {
 import { matches } from '../../../../verify/selection.js';
 import type { Step } from '../../proxy/traffic.js';
 import type { Destination } from '../../test-parts.js';
+import { actsAsDurable } from '../consumers.js';
 import { isAtRest } from '../fault-point.js';
 import { asHarness, type Injection, type Proof } from '../injection.js';
 import { isChosen } from '../sites.js';
@@ -56,7 +57,9 @@ export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
   let served: ListedConsumer[] = [];
   let servedTwice: ListedConsumer[] = [];
   const ending = await endProcess('SIGTERM', on, async () => {
-    served = await asHarness(storeForEach(consumers.filter(isDurable), isKept, on));
+    const { earlierConsumers } = on.parts.traffic;
+    const durables = consumers.filter((each) => actsAsDurable(each, earlierConsumers));
+    served = await asHarness(storeForEach(durables, isKept, on));
     // Such a consumer would also get a single message if the service had deleted it.
     servedTwice = await asHarness(
       storeForEach(
@@ -149,7 +152,10 @@ function keepsRule({
   return (consumers) => (to) => {
     if (to !== null && patterns.some((pattern) => matches(pattern, to.subject))) return false;
     const own = consumers.filter((each) => each.stream === to?.stream);
-    return !hasCoreInput && (own.length > 0 ? own : consumers).every(isDurable);
+    const readers = own.length > 0 ? own : consumers;
+    return (
+      !hasCoreInput && readers.every((each) => actsAsDurable(each, parts.traffic.earlierConsumers))
+    );
   };
 }
 

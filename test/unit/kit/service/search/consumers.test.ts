@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { identityOf, withoutReplaced } from '../../../../../src/kit/service/search/consumers.js';
+import {
+  actsAsDurable,
+  identityOf,
+  withoutReplaced,
+} from '../../../../../src/kit/service/search/consumers.js';
 
 it('an ephemeral consumer is replaced by a later one with its filter', () => {
   const consumers = [
@@ -28,4 +32,16 @@ it.each([
   ['books', 'books'],
 ])('after a trial with the consumer payments, %s is known as %s', (name, identity) => {
   expect(identityOf(name, {}, new Set(['payments']))).toBe(identity);
+});
+
+it.each([
+  ['books', { durable_name: 'books', inactive_threshold: 5e9 }, true],
+  ['books', { inactive_threshold: 30e9 }, true],
+  ['books', { inactive_threshold: 5e9 }, false],
+  ['books', { inactive_threshold: 300e9, ack_policy: 'none' }, false],
+  ['Kx7fQ2mB', { inactive_threshold: 300e9 }, false],
+  ['qbertxyz', { inactive_threshold: 300e9 }, false],
+])('whether %s with %j acts as a durable: %s', (name, config, expected) => {
+  const consumer = { stream: 'IN', name, info: { config } };
+  expect(actsAsDurable(consumer, new Set(['books']))).toBe(expected);
 });
