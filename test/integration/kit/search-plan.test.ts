@@ -1575,7 +1575,8 @@ const BATCH = [100, 100, 100, 100, 100];
 it.each<[string, number[], Partial<KnownService>, object, unknown]>([
   ['in a batch', BATCH, {}, {}, AMID_NEWER],
   ['side by side', [20, 60, 200, 400, 300], {}, {}, AMID_NEWER],
-  ['in turn', [100, 200, 300, 400, 500], {}, {}, []],
+  ['in turn', [100, 200, 300, 400, 500], {}, {}, ['killBeforeAck 1: 3', 'killBeforeAck 1: 3, due']],
+  ['before the next one comes', [0.5, 1.5, 2.5, 3.5, 4.5], {}, {}, []],
   ['in a batch of two', [100, 100], {}, {}, []],
   ['in a batch, with siblings', BATCH, { hasSiblings: true }, {}, []],
   ['in a batch, without help', BATCH, {}, { redelivery: 'ackWait' }, []],
@@ -1596,6 +1597,38 @@ it.each<[string, number[], Partial<KnownService>, object, unknown]>([
     return `${fault} ${nth!}: ${amidNewer}${dueAtStart === true ? ', due' : ''}`;
   });
   expect(found).toEqual(planned);
+});
+
+it.each([
+  ['the second', [100, 1.5, 100, 100, 100, 100], [2]],
+  ['the first', [0.5, 100, 100, 100, 100, 100], [3]],
+  ['two, slowly,', [20, 20, 1_000, 1_000, 1_000, 1_000], [2, 4]],
+])('if %s of its messages ends early, a redelivery also begins the batch', (_, acksMs, holds) => {
+  const messages = acksMs.map((ackedMs, at) => ({ subject: 'in.a', receivedMs: at, ackedMs }));
+  const options = { ...optionsOf('killBeforeAck'), extraPoints: 25 };
+  const points = planSearch(baselineOf(messages), options).trials.map(({ point }) => point);
+  const due = points.filter(({ amidNewer, dueAtStart }) => amidNewer !== undefined && dueAtStart);
+  expect(due.map(({ hold }) => hold)).toEqual(expect.arrayContaining(holds));
+});
+
+it('the acks of another consumer do not hide a batch', () => {
+  const messages = [300, 360, 420, 480].map((ackedMs, at) => ({
+    subject: 'in.a',
+    receivedMs: at,
+    ackedMs,
+  }));
+  const others = [80, 160, 240, 320].map((ackedMs) => ({
+    subject: 'log.a',
+    receivedMs: ackedMs - 1,
+    ackedMs,
+  }));
+  const steps = [
+    ...stepsOf(messages),
+    ...stepsOf(others).map((step) => ({ ...step, stream: 'LOG', label: `LOG #${step.seq!}` })),
+  ].sort((one, other) => one.atMs - other.atMs);
+  const options = { ...optionsOf('randomKill'), extraPoints: 25 };
+  const { trials } = planSearch(baselineOf(messages, { steps }), options);
+  expect(trials.filter(({ point }) => point.amidNewer !== undefined)).not.toEqual([]);
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {
@@ -1859,7 +1892,8 @@ describe('the extra points', () => {
     const options = { ...optionsOf(fault), extraPoints: 25 };
     const { trials } = planSearch(baselineOf(messages, { steps }), options);
     const held = trials.filter(({ goal, point }) => goal.isExtra === true && point.hold !== 0);
-    expect(held.map(({ point }) => [point.nth, point.hold])).toEqual(
+    const plain = held.filter(({ point }) => point.amidNewer === undefined);
+    expect(plain.map(({ point }) => [point.nth, point.hold])).toEqual(
       messages.slice(1).map((_, at) => [at + 1, at + 2]),
     );
   });

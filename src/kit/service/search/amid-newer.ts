@@ -1,9 +1,10 @@
 /** A service that takes messages together can mistake a redelivery among newer ones for one of them, or those for it. */
+import { groupBy } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import type { TimedStep } from '../proxy/traffic.js';
-import { holdsPartOfItsBatch } from './batches.js';
+import { waitingInBatches } from './batches.js';
 import { framesOf } from './extra-points.js';
-import type { Point, PointFinder } from './goal.js';
+import type { Goal, Point, PointFinder } from './goal.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn } from './sites.js';
 
@@ -14,66 +15,104 @@ const NEWER_MAX = 25;
 
 /** `few`: the counts that the messages take in turn, so that they fit a small batch, also if the first goes ahead. */
 const WAYS = {
-  killBeforeAck: { trigger: 'ack', always: {}, first: [{}, { dueAtStart: true }], few: [1, 2] },
+  killBeforeAck: {
+    trigger: 'ack',
+    always: {},
+    first: [{}, { dueAtStart: true }],
+    few: [1, 2],
+    atAnyFirst: true,
+  },
   randomKill: {
     trigger: 'receive',
     always: { at: 'receive', delay: '1ms' },
     first: [{}],
     few: [1],
+    atAnyFirst: false,
   },
 } as const;
 
-/** At each message that is handled together with the next. The first one begins a batch, and has the most that depend on it. */
+/**
+ * At each message that is handled together with a later one. The first of them begins a batch, and has the most that
+ * depend on it. Not every batch shows in the times of its acks, so the first that is in hand with a later one counts too.
+ */
 export function amidNewerAtEach(fault: keyof typeof WAYS): PointFinder {
-  const { trigger, always, first, few } = WAYS[fault];
+  const { trigger, always, first, few, atAnyFirst } = WAYS[fault];
   return ({ baseline, options }) => {
     const { services, streams, sends, sentByTest } = baseline;
     if (options.redelivery === 'ackWait') return [];
     const numberOf = numbersOf(services, sends);
     return services.flatMap((service) => {
-      const counts = new Map<unknown, number>();
-      return (service.hasSiblings ? [] : framesOf(trigger, service, baseline)).flatMap(
-        ({ step, site, where }) => {
-          const hold = (numberOf(step) ?? 0) + 1;
-          const point = { ...where, ...always, hold };
-          // The last message stays back, so that work follows.
-          const spare = hold > (service.sentBefore ?? 0) + 1 ? sentByTest - hold : 0;
-          if (where.nth! > NTH_MAX || spare < 1 || !isDurableIn(streams, step)) return [];
-          const ends = endsOf(step, service.steps);
-          const isTogether =
-            endOutOfTurn(ends) || holdsPartOfItsBatch({ fault, ...point }, baseline);
-          if (!isTogether || !answerEach(ends, step, service.steps)) return [];
-          const at = counts.get(site) ?? 0;
-          counts.set(site, at + 1);
-          const [most, some] = [Math.min(NEWER_MAX, spare), few[at % few.length]!];
-          const ways: Point[] = at === 0 ? first.map((way) => ({ ...way, amidNewer: most })) : [];
-          if (at > 0 || some < most) ways.push({ amidNewer: Math.min(some, most) });
-          return ways.map((way) => ({ points: [{ ...point, ...way }], isExtra: true }));
-        },
-      );
+      const frames = (service.hasSiblings ? [] : framesOf(trigger, service, baseline))
+        .map((frame) => ({ ...frame, hold: (numberOf(frame.step) ?? 0) + 1 }))
+        .filter(({ step, where }) => where.nth! <= NTH_MAX && isDurableIn(streams, step))
+        // The last message stays back, so that work follows.
+        .filter(({ hold }) => hold > (service.sentBefore ?? 0) + 1 && hold < sentByTest)
+        .sort((one, other) => one.hold - other.hold);
+      return [...groupBy(frames, ({ site }) => site).values()].flatMap((own) => {
+        const source = sourceKey(own[0]!.step);
+        const seen = companyIn(
+          service.steps.filter((step) => sourceKey(step) === source),
+          own.at(-1)!.step,
+        );
+        if (seen === null) return [];
+        const together = own.filter(({ step }) => seen.isOutOfTurn || seen.batched.has(step.seq));
+        const openers = [
+          together[0],
+          own.find(({ step }) => seen.batched.has(step.seq)),
+          atAnyFirst ? own.find(({ step }) => seen.accompanied.has(step.seq)) : undefined,
+        ];
+        return own.flatMap((frame) => {
+          const { where, hold } = frame;
+          const most = Math.min(NEWER_MAX, sentByTest - hold);
+          const [isOpener, at] = [openers.includes(frame), together.indexOf(frame)];
+          const some = at < 0 ? null : Math.min(few[at % few.length]!, most);
+          const ways: Point[] = isOpener ? first.map((way) => ({ ...way, amidNewer: most })) : [];
+          if (some !== null && !(isOpener && some === most)) ways.push({ amidNewer: some });
+          return ways.map((way): Goal => ({
+            points: [{ ...where, ...always, hold, ...way }],
+            isExtra: true,
+          }));
+        });
+      });
     });
   };
 }
 
-function endsOf(source: TimedStep, steps: readonly TimedStep[]): TimedStep[] {
-  return steps.filter((step) => step.handling && sourceKey(step) === sourceKey(source));
+/** Which messages of a consumer, by sequence, the service had together with later ones. */
+interface Company {
+  readonly isOutOfTurn: boolean;
+  readonly batched: ReadonlySet<number | undefined>;
+  /** A later one came before its end. */
+  readonly accompanied: ReadonlySet<number | undefined>;
+}
+
+/**
+ * Null: some get no answer, so the ack of a newer message would cover the redelivery.
+ *
+ * @param steps  those of one consumer
+ * @param last  of the last message that matters
+ */
+function companyIn(steps: readonly TimedStep[], last: TimedStep): Company | null {
+  const ends = steps.filter(({ handling }) => handling !== undefined);
+  const endsMs = new Map(ends.toReversed().map(({ seq, atMs }) => [seq, atMs]));
+  const deliveries = steps.filter(({ kind }) => kind === 'delivery');
+  if (!deliveries.every(({ seq }) => endsMs.has(seq))) return null;
+  const early = deliveries.slice(
+    0,
+    deliveries.findIndex(({ seq }) => seq === last.seq) + 1 + NEWER_MAX,
+  );
+  const accompanied = early.filter(
+    ({ seq }, at) => (early[at + 1]?.atMs ?? Infinity) < endsMs.get(seq)!,
+  );
+  return {
+    isOutOfTurn: endOutOfTurn(ends),
+    batched: new Set(Array.from(waitingInBatches(early, steps), ({ seq }) => seq)),
+    accompanied: new Set(accompanied.map(({ seq }) => seq)),
+  };
 }
 
 /** Whether their handlers ran side by side. */
 function endOutOfTurn(ends: readonly TimedStep[]): boolean {
   const timesMs = ends.map(({ handling }) => handling!.receivedMs);
   return timesMs.some((ms, at) => ms < (timesMs[at - 1] ?? 0));
-}
-
-/** Otherwise the ack of a newer message would cover the redelivery. */
-function answerEach(
-  ends: readonly TimedStep[],
-  source: TimedStep,
-  steps: readonly TimedStep[],
-): boolean {
-  const answered = new Set(ends.map(({ seq }) => seq));
-  return steps.every(
-    (step) =>
-      step.kind !== 'delivery' || sourceKey(step) !== sourceKey(source) || answered.has(step.seq),
-  );
 }

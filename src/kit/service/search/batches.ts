@@ -51,6 +51,22 @@ export function unevenBatches(steps: readonly TimedStep[]): [full: Batch, smalle
   });
 }
 
+/**
+ * By their ends, those of the messages that a batch has kept waiting for a later one. Others may be answered at once.
+ *
+ * @param inputs  of one source, in their order
+ */
+export function waitingInBatches(
+  inputs: readonly TimedStep[],
+  steps: readonly TimedStep[],
+): Set<TimedStep> {
+  const ends = inputs
+    .filter((step, at) => inputs.slice(at + 1).some((later) => endsWith(step, later, steps)))
+    .map((step) => endOf(step, steps)!);
+  const silencesMs = ends.map((end) => silenceBefore(end, steps));
+  return new Set(ends.filter((_, at) => silencesMs[at]! >= TOGETHER * maxOf(silencesMs)));
+}
+
 /** @param all  of one instance and source */
 function batchesIn(all: readonly TimedStep[]): Batch[] {
   const steps = all.slice(0, STEPS_MAX);
@@ -76,12 +92,12 @@ function endsWith(step: TimedStep, later: TimedStep, steps: readonly TimedStep[]
   return silentMs >= QUICK_MS && Math.abs(laterEnd.atMs - end.atMs) <= TOGETHER * silentMs;
 }
 
-/** The longest time in which the service had this message, and finished none. */
+/** The longest time in which the service had this message, and finished none of its source. */
 function silenceBefore(end: TimedStep, steps: readonly TimedStep[]): number {
   const { receivedMs } = end.handling!;
-  const endsMs = steps.flatMap(({ handling, atMs }) =>
-    handling !== undefined && atMs > receivedMs && atMs <= end.atMs ? atMs : [],
-  );
+  const endsMs = steps
+    .filter(({ handling, atMs }) => handling !== undefined && atMs > receivedMs && atMs <= end.atMs)
+    .flatMap((each) => (sourceKey(each) === sourceKey(end) ? each.atMs : []));
   return maxOf(endsMs.map((atMs, at) => atMs - (endsMs[at - 1] ?? receivedMs)));
 }
 

@@ -21,8 +21,8 @@ const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
 /** A test that is silent for longer has sent its last message. */
 const TEST_PAUSE_MS = 3_000;
 
-/** A service that has started again takes a stored message within this time. */
-const NEWER_WITHIN_MS = 3_000;
+/** A service that has started again takes a stored message within this time, also after a warm-up. */
+const NEWER_WITHIN_MS = 8_000;
 
 /** These lead a handler to its two ends with an error: a call has failed, or its retry finds the work done. */
 const LEAVE_TIMERS: readonly ServiceFault[] = ['dependencyOutage', 'loseDependencyResponse'];

@@ -175,7 +175,7 @@ function wasAway(
   if (!isRefusing) return missed('noEffect', `the port of ${listed(names)} refused no connection`);
   const length = duration(lengthMs, 0);
   const longer = `an outage or a hang of ${listed(names)} of more than ${length}`;
-  const idle = `an outage of ${listed(names)} that closes an idle connection`;
+  const idle = `an outage of ${listed(names)} that closes an idle connection of ${point.service ?? 'a service'}`;
   const seen = `${counted(closed, 'connection')} closed, and the port refused new ones for ${length}`;
   const text = `${seen}, which ${counted(messages, 'message')} met`;
   if (point.begins !== undefined) return proved(text, [longer]);

@@ -1,4 +1,5 @@
 /** Keeps a killed service down until its message is due again, so that it comes as soon as the service can get it, or amid newer ones. */
+import { plain } from '../../../../base/one-line.js';
 import { poll } from '../../../../io/waits.js';
 import { sourceKey } from '../../proxy/in-hand.js';
 import type { Step } from '../../proxy/traffic.js';
@@ -7,7 +8,8 @@ import { storingWhileDown } from './downtime.js';
 import { endProcess, type Ending } from './process.js';
 
 const FOR_THE_REPETITION = { withinMs: 3_000, everyMs: 20 };
-const FOR_ITS_END = { withinMs: 10_000, everyMs: 20 };
+/** A service may warm up before it reads. */
+const FOR_A_STEP = { withinMs: 10_000, everyMs: 20 };
 
 interface Outage extends Ending {
   /** Whether the message was due again by the start. */
@@ -47,18 +49,16 @@ export async function killUntilDue(on: Injection): Promise<Outage> {
 
 /** The messages that are still held back would join the batch of the redelivery, and change its end. */
 async function untilFinished(left: Step, on: Injection): Promise<boolean> {
-  const has = (fits: (step: Step) => boolean) => (): boolean =>
-    on.parts.signal.aborted ||
-    stepsSince(left, on).some((step) => step.seq === left.seq && fits(step));
+  const comes = (fits: (step: Step) => boolean): Promise<boolean> =>
+    poll(
+      FOR_A_STEP,
+      () =>
+        on.parts.signal.aborted ||
+        stepsSince(left, on).some((step) => step.seq === left.seq && fits(step)),
+    );
   return (
-    (await poll(
-      FOR_THE_REPETITION,
-      has(({ kind }) => kind === 'delivery'),
-    )) &&
-    (await poll(
-      FOR_ITS_END,
-      has(({ handling }) => handling !== undefined),
-    ))
+    (await comes(({ kind }) => kind === 'delivery')) &&
+    (await comes(({ handling }) => handling !== undefined))
   );
 }
 
@@ -79,7 +79,8 @@ export function whileDue(
 function withNewer(proof: Proof, { wasFinished }: Outage, on: Injection): Proof {
   const left = leftBy(on);
   const side = on.point.dueAtStart === true ? 'before' : 'behind';
-  const situation = `${nameOf(left)} right ${side} newer messages`;
+  const consumer = left?.consumer === undefined ? '' : ` to ${plain(left.consumer)}`;
+  const situation = `${nameOf(left)}${consumer} right ${side} newer messages`;
   return left !== undefined && wasFinished === true && cameAmidNewer(left, on)
     ? { ...proof, tested: [...(proof.tested ?? []), situation] }
     : { ...proof, notTested: [...proof.notTested, situation] };

@@ -49,9 +49,11 @@ it.each([
   [1, true],
 ])('an outage closes a connection while %i await a response', (asking, isNamed) => {
   const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages: 1, closed: 1, asking };
-  const point = { fault: 'dependencyOutage', at: 'idle' } as const;
+  const point = { fault: 'dependencyOutage', service: 'shop', at: 'idle' } as const;
   const { notTested } = wasInterrupted({ ...outage, isRefusing: true }, { point });
-  expect(notTested.includes('an outage of db that closes an idle connection')).toBe(isNamed);
+  expect(notTested.includes('an outage of db that closes an idle connection of shop')).toBe(
+    isNamed,
+  );
 });
 
 it.each([0, 1])('an idle outage that %i messages have met', (messages) => {
