@@ -4,7 +4,7 @@ import { maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { isInMemory, limitOf, refusingLimits } from './config.js';
-import { bytesOf, TTL_HEADER, type Published } from './ledger.js';
+import { bytesOf, sizeAsSent, TTL_HEADER, type Published } from './ledger.js';
 import {
   appliedFromMs,
   configsIn,
@@ -172,15 +172,17 @@ export function excessIn(
   });
 }
 
-/** The messages that it has acknowledged, though every configuration of that time refuses them. */
+/** The messages that it has acknowledged or given back, though every configuration of that time refuses them. */
 export function oversized(
   messages: readonly Published[],
   periods: readonly LimitPeriod[],
 ): Obstacle[] {
   const large = messages.filter(
     (message) =>
-      message.seq !== null &&
-      configsAt(message, periods).every((each) => message.size > limitOf(each, 'max_msg_size')),
+      (message.seq !== null || message.wasRead === true) &&
+      configsAt(message, periods).every(
+        (each) => sizeAsSent(message) > limitOf(each, 'max_msg_size'),
+      ),
   );
   return proven('lingering', 'max_msg_size', large, (_, amount) => {
     return `it has taken ${counted(amount, 'message')} beyond its max_msg_size`;

@@ -131,6 +131,12 @@ function headerSizeOf(message: Published): number {
     : 0;
 }
 
+/** Its headers and payload, as `max_msg_size` counts them. */
+export function sizeAsSent(message: Published): number {
+  const headers = encodedSizeOf(Object.entries(sentHeadersOf(message)));
+  return message.size - headerSizeOf(message) + headers;
+}
+
 /** At least the bytes of its subject, headers and payload in a store. */
 export function bytesOf(message: Published, subject: string | null): number {
   const beside = message.headerBytes ?? (headerSizeOf(message) && HEADER_LENGTH_BYTES);

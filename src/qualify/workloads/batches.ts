@@ -122,7 +122,13 @@ class Batches implements Client {
     const length = overfillOf(configs());
     if (length === 0 || !publisher.hasOwnSubjects) return null;
     const subject = publisher.nextSubject(true);
-    return await this.#commit(this.#open(true, length - 1, { subject }), subject);
+    // The servers may limit the length of a batch.
+    const inBatch = Math.min(length, LENGTHS.at(-1)!);
+    const before = Array.from({ length: length - inBatch }, () => publisher.send(subject, {}));
+    const failed = (await Promise.all(before)).find(({ failure }) => failure !== null);
+    return (
+      failed?.failure ?? (await this.#commit(this.#open(true, inBatch - 1, { subject }), subject))
+    );
   }
 
   async #commit({ messages, commit }: OpenBatch, subject?: string): Promise<string | null> {

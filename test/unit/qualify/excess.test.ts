@@ -308,3 +308,16 @@ it.each([
     expect(found.flatMap((each) => each.parts)).toEqual(parts);
   },
 );
+
+it.each([
+  [{ seq: 1, acknowledgedMs: 1 }, 0, 0],
+  [{ seq: 1, acknowledgedMs: 1 }, 1, 1],
+  [{ wasRead: true }, 1, 1],
+  [{}, 1, 0],
+])("a workload's message with %j and %i bytes too many, with its headers", (fate, over, length) => {
+  const sent = 'NATS/1.0\r\nNats-Msg-Id: a\r\nlockstep-ID: a:B, 0\r\n\r\n'.length + 16;
+  const own = { headers: { 'Nats-Msg-Id': 'a' }, headerBytes: 99 };
+  const message = { ...new Ledger(0).add('a', 16, 0), ...own, ...fate };
+  const facts = factsOfConfig({ name: 'S', max_msg_size: sent - over });
+  expect(oversized([message], [{ facts, fromMs: 0, untilMs: 50 }])).toHaveLength(length);
+});
