@@ -1575,7 +1575,13 @@ const BATCH = [100, 100, 100, 100, 100];
 it.each<[string, number[], Partial<KnownService>, object, unknown]>([
   ['in a batch', BATCH, {}, {}, AMID_NEWER],
   ['side by side', [20, 60, 200, 400, 300], {}, {}, AMID_NEWER],
-  ['in turn', [100, 200, 300, 400, 500], {}, {}, ['killBeforeAck 1: 3', 'killBeforeAck 1: 3, due']],
+  [
+    'in turn',
+    [100, 200, 300, 400, 500],
+    {},
+    {},
+    ['killBeforeAck 1: 3', 'killBeforeAck 1: 3, due', 'randomKill 1: 3'],
+  ],
   ['before the next one comes', [0.5, 1.5, 2.5, 3.5, 4.5], {}, {}, []],
   ['in a batch of two', [100, 100], {}, {}, []],
   ['in a batch, with siblings', BATCH, { hasSiblings: true }, {}, []],
@@ -1628,7 +1634,19 @@ it('the acks of another consumer do not hide a batch', () => {
   ].sort((one, other) => one.atMs - other.atMs);
   const options = { ...optionsOf('randomKill'), extraPoints: 25 };
   const { trials } = planSearch(baselineOf(messages, { steps }), options);
-  expect(trials.filter(({ point }) => point.amidNewer !== undefined)).not.toEqual([]);
+  expect(trials.filter(({ point }) => point.amidNewer === 1)).toHaveLength(2);
+});
+
+it('a batch of dead letters gets a redelivery amid newer messages', () => {
+  const messages = BATCH.map((ackedMs, at) => ({
+    subject: 'in.a',
+    receivedMs: at,
+    ackedMs,
+    end: 'term' as const,
+  }));
+  const options = { ...optionsOf('killBeforeTerm'), extraPoints: 25 };
+  const { trials } = planSearch(baselineOf(messages), options);
+  expect(trials.flatMap(({ point }) => point.amidNewer ?? [])).toEqual([3, 1, 2, 1, 3]);
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {
@@ -2146,8 +2164,8 @@ describe('the result', () => {
 
   it('names what a function as a service lacks', () => {
     const baseline = baselineOf(work([400, 400], 'serial'), { isFunction: true });
-    const { last } = resultOf(baseline, optionsOf('randomKill'), () => proved(''));
-    expect(last).toContain('as a process (a function keeps its pid');
+    const { lines } = resultOf(baseline, optionsOf('randomKill'), () => proved(''));
+    expect(lines.join('\n')).toContain('as a process (a function keeps its pid');
   });
 
   it('names how far apart its kills were, and a response that comes in parts', () => {

@@ -4,7 +4,7 @@ import { sourceKey } from '../proxy/in-hand.js';
 import type { TimedStep } from '../proxy/traffic.js';
 import { waitingInBatches } from './batches.js';
 import { framesOf } from './extra-points.js';
-import type { Goal, Point, PointFinder } from './goal.js';
+import { QUICK_MS, type Goal, type Point, type PointFinder } from './goal.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn } from './sites.js';
 
@@ -13,21 +13,23 @@ const NTH_MAX = 25;
 /** More would seldom be in hand together. */
 const NEWER_MAX = 25;
 
+const AT_THE_END = {
+  always: {},
+  first: [{}, { dueAtStart: true }],
+  few: [1, 2],
+  inHandMsMin: 0,
+} as const;
+
 /** `few`: the counts that the messages take in turn, so that they fit a small batch, also if the first goes ahead. */
 const WAYS = {
-  killBeforeAck: {
-    trigger: 'ack',
-    always: {},
-    first: [{}, { dueAtStart: true }],
-    few: [1, 2],
-    atAnyFirst: true,
-  },
+  killBeforeAck: { ...AT_THE_END, trigger: 'ack' },
+  killBeforeTerm: { ...AT_THE_END, trigger: 'term' },
   randomKill: {
     trigger: 'receive',
     always: { at: 'receive', delay: '1ms' },
     first: [{}],
     few: [1],
-    atAnyFirst: false,
+    inHandMsMin: QUICK_MS,
   },
 } as const;
 
@@ -36,7 +38,7 @@ const WAYS = {
  * depend on it. Not every batch shows in the times of its acks, so the first that is in hand with a later one counts too.
  */
 export function amidNewerAtEach(fault: keyof typeof WAYS): PointFinder {
-  const { trigger, always, first, few, atAnyFirst } = WAYS[fault];
+  const { trigger, always, first, few, inHandMsMin } = WAYS[fault];
   return ({ baseline, options }) => {
     const { services, streams, sends, sentByTest } = baseline;
     if (options.redelivery === 'ackWait') return [];
@@ -59,7 +61,7 @@ export function amidNewerAtEach(fault: keyof typeof WAYS): PointFinder {
         const openers = [
           together[0],
           own.find(({ step }) => seen.batched.has(step.seq)),
-          atAnyFirst ? own.find(({ step }) => seen.accompanied.has(step.seq)) : undefined,
+          own.find(({ step }) => (seen.inHandMs.get(step.seq) ?? -1) >= inHandMsMin),
         ];
         return own.flatMap((frame) => {
           const { where, hold } = frame;
@@ -82,8 +84,8 @@ export function amidNewerAtEach(fault: keyof typeof WAYS): PointFinder {
 interface Company {
   readonly isOutOfTurn: boolean;
   readonly batched: ReadonlySet<number | undefined>;
-  /** A later one came before its end. */
-  readonly accompanied: ReadonlySet<number | undefined>;
+  /** How long it had each of those before whose end a later one came. */
+  readonly inHandMs: ReadonlyMap<number | undefined, number>;
 }
 
 /**
@@ -107,7 +109,7 @@ function companyIn(steps: readonly TimedStep[], last: TimedStep): Company | null
   return {
     isOutOfTurn: endOutOfTurn(ends),
     batched: new Set(Array.from(waitingInBatches(early, steps), ({ seq }) => seq)),
-    accompanied: new Set(accompanied.map(({ seq }) => seq)),
+    inHandMs: new Map(accompanied.map(({ seq, atMs }) => [seq, endsMs.get(seq)! - atMs])),
   };
 }
 

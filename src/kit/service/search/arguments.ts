@@ -118,10 +118,10 @@ export function checkPoint(point: FaultPoint): void {
     );
   if (point.amidNewer !== undefined) {
     parseCount('arm: amidNewer', point.amidNewer, { min: 1 });
-    if (!['killBeforeAck', 'randomKill'].includes(fault) || !point.hold)
+    if (!['killBeforeAck', 'killBeforeTerm', 'randomKill'].includes(fault) || !point.hold)
       throw ruleError(
         'arm',
-        "amidNewer needs fault: 'killBeforeAck' or 'randomKill', and a hold, such as hold: 2",
+        "amidNewer needs fault: 'killBeforeAck', 'killBeforeTerm' or 'randomKill', and a hold, such as hold: 2",
       );
   }
   if (point.refusedFirst === true && (fault !== 'killBeforePublish' || point.dueAtStart === true))

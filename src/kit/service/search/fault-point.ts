@@ -123,7 +123,7 @@ export interface FaultPoint {
   readonly sameInstance?: boolean;
   /** Of `randomKill`, and of a kill before an ack, a term, a reply or a publish: the service starts again only when its messages are due, as after a long crash. Default false. */
   readonly dueAtStart?: boolean;
-  /** Of `killBeforeAck` and `randomKill`, with `hold`: this many messages from there on are stored while the service is down. The redelivery comes right behind them, or with `dueAtStart` right before them. Default: none. */
+  /** Of `killBeforeAck`, `killBeforeTerm` and `randomKill`, with `hold`: this many messages from there on are stored while the service is down. The redelivery comes right behind them, or with `dueAtStart` right before them. Default: none. */
   readonly amidNewer?: number;
   /** Of `killBeforePublish`: before the kill, its publishes on that kind of subject get "no responders". With `response: 'electionEnds'`, only that message does. Default false. */
   readonly refusedFirst?: boolean;

@@ -173,8 +173,9 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killAfterAck: killAfter('ack', 'ack', 3, 'It acknowledges before it writes.'),
   killBeforeTerm: killBeforeEnd(
     'term',
-    'The service is killed, and its term is lost. It also has the trial `due at its start`.',
+    'The service is killed, and its term is lost. It also has the trials `due at its start` and amid newer messages.',
     'A dead letter is written twice.',
+    amidNewerAtEach('killBeforeTerm'),
   ),
   killAfterTerm: killAfter(
     'term',

@@ -58,7 +58,7 @@ it.each([
 });
 
 it.each([
-  [{ fault: 'killBeforeTerm', hold: 2, amidNewer: 1 }, 'amidNewer needs'],
+  [{ fault: 'killAfterAck', hold: 2, amidNewer: 1 }, 'amidNewer needs'],
   [{ fault: 'killBeforeAck', amidNewer: 1 }, 'amidNewer needs'],
   [{ fault: 'randomKill', hold: 2, amidNewer: 0 }, 'arm: amidNewer'],
   [{ fault: 'killAfterPublish', refusedFirst: true }, 'refusedFirst needs'],
