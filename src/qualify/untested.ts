@@ -157,7 +157,7 @@ const REMARKS = new Map([
   [EMPTY_RESTART, ' (an even seed empties it for its first kill and stop)'],
   [OPEN_AT_FAULTS, ' (with an odd seed the workers keep one, if the limits allow it)'],
   [DEPTHS.deep, ' (an even seed has them)'],
-  [DEPTHS.spared, ' (they were not read; an odd seed purges only a few)'],
+  [DEPTHS.spared, ' (they were not read; with a wildcard, an odd seed spares some)'],
   [UNUPDATED, ' (an odd seed updates them first)'],
   [INFO, ' (it gave no steady state of a replica that was read)'],
   [TAIL_ORDER, ' (no two in a row came away from a fault)'],

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted, grouped } from '../../base/text.js';
+import { limitOf } from '../config.js';
 import { overfillOf } from '../idle-subject.js';
 import type { Published } from '../ledger.js';
 import { BATCH_ID } from '../publisher.js';
@@ -18,6 +19,7 @@ const GAPS = [0, 1, 2].flatMap((lost) => [0, 1, 2, 3].map((later) => ({ lost, la
 /** A server keeps 50 open batches of a stream, each for 10 s. */
 const EVERY_MS = 500;
 const OPEN_MS = 500;
+const OVERFILL = 'a batch beyond max_msgs_per_subject';
 
 export const batches: Workload = {
   topic: 'atomic batches',
@@ -61,10 +63,18 @@ class Batches implements Client {
   #kind: string | undefined;
   #stepsSinceFaults = 0;
   #hasOverlapped = false;
+  #hasOverfilled = false;
 
   constructor(context: Context) {
     this.#context = context;
     this.#lengths = new Deck(context.prng, LENGTHS);
+  }
+
+  get untested(): string[] {
+    const isLimited = this.#context
+      .configs()
+      .some((each) => limitOf(each, 'max_msgs_per_subject') < Infinity);
+    return isLimited && !this.#hasOverfilled ? [OVERFILL] : [];
   }
 
   audit(seen: Seen): Obstacle[] {
@@ -122,6 +132,7 @@ class Batches implements Client {
     const length = overfillOf(configs());
     if (length === 0 || !publisher.hasOwnSubjects) return null;
     const subject = publisher.nextSubject(true);
+    this.#hasOverfilled = true;
     // The servers may limit the length of a batch.
     const inBatch = Math.min(length, LENGTHS.at(-1)!);
     const before = Array.from({ length: length - inBatch }, () => publisher.send(subject, {}));

@@ -96,7 +96,12 @@ class Deletes implements Client {
 
   async prepare(): Promise<void> {
     if (!this.#removals.allows('deny_purge')) return;
-    this.#leftOut = [this.#bounds === null ? DEPTHS.spared : DEPTHS.deep];
+    // Without idle subjects, the purges of single subjects can remove all.
+    const spares = this.#bounds !== null && this.#context.publisher.hasOwnSubjects;
+    this.#leftOut = [
+      ...(this.#bounds === null ? [] : [DEPTHS.deep]),
+      ...(spares ? [] : [DEPTHS.spared]),
+    ];
     const isDone = await this.#purgeAndReuse().catch(() => false);
     if (!isDone && this.#removals.hasOwnSubjects) this.#leftOut.push(EARLY_PURGE);
   }

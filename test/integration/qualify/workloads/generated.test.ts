@@ -538,3 +538,22 @@ it.each([
   });
   expect(symptoms).toEqual([]);
 });
+
+it.each([
+  [['s.*'], []],
+  [['s.a'], ['a batch beyond max_msgs_per_subject']],
+])(
+  'batches on %j under a limit of 64 for each subject leave %j untested',
+  async (subjects, topics) => {
+    const onEnd = vi.fn<(stream: TestedStream) => void>();
+    const config = { subjects, max_msgs_per_subject: 64 };
+    await run({ workloads: ['batches'], config, pauseMs: 1_000 }, null, 1, onEnd);
+    const [stream] = onEnd.mock.lastCall!;
+    expect(stream.workloads.get('batches')!.untested).toEqual(topics);
+    // The servers may refuse a long one.
+    const places = stream.ledger.messages.map(({ headers }) =>
+      Number(headers?.['Nats-Batch-Sequence'] ?? 0),
+    );
+    expect(maxOf(places)).toBeLessThan(10);
+  },
+);
