@@ -1562,6 +1562,7 @@ it('a publish is followed by the last message of the kind that is at work', () =
 const AMID_NEWER = [
   'killBeforeAck 1: 3',
   'killBeforeAck 1: 1',
+  'killBeforeAck 1: 2',
   'killBeforeAck 2: 2',
   'killBeforeAck 3: 1',
   'killBeforeAck 1: 3, due',
@@ -1575,13 +1576,7 @@ const BATCH = [100, 100, 100, 100, 100];
 it.each<[string, number[], Partial<KnownService>, object, unknown]>([
   ['in a batch', BATCH, {}, {}, AMID_NEWER],
   ['side by side', [20, 60, 200, 400, 300], {}, {}, AMID_NEWER],
-  [
-    'in turn',
-    [100, 200, 300, 400, 500],
-    {},
-    {},
-    ['killBeforeAck 1: 3', 'killBeforeAck 1: 3, due', 'randomKill 1: 3'],
-  ],
+  ['in turn', [100, 200, 300, 400, 500], {}, {}, AMID_NEWER.filter((each) => each.includes(' 1:'))],
   ['before the next one comes', [0.5, 1.5, 2.5, 3.5, 4.5], {}, {}, []],
   ['in a batch of two', [100, 100], {}, {}, []],
   ['in a batch, with siblings', BATCH, { hasSiblings: true }, {}, []],
@@ -1646,7 +1641,7 @@ it('a batch of dead letters gets a redelivery amid newer messages', () => {
   }));
   const options = { ...optionsOf('killBeforeTerm'), extraPoints: 25 };
   const { trials } = planSearch(baselineOf(messages), options);
-  expect(trials.flatMap(({ point }) => point.amidNewer ?? [])).toEqual([3, 1, 2, 1, 3]);
+  expect(trials.flatMap(({ point }) => point.amidNewer ?? [])).toEqual([3, 1, 2, 2, 1, 3]);
 });
 
 it('a quick path gets a kill with its message due at the start, and is followed by a shutdown', () => {

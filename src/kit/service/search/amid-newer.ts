@@ -13,12 +13,7 @@ const NTH_MAX = 25;
 /** More would seldom be in hand together. */
 const NEWER_MAX = 25;
 
-const AT_THE_END = {
-  always: {},
-  first: [{}, { dueAtStart: true }],
-  few: [1, 2],
-  inHandMsMin: 0,
-} as const;
+const AT_THE_END = { always: {}, first: [{}, { dueAtStart: true }], few: [1, 2] } as const;
 
 /** `few`: the counts that the messages take in turn, so that they fit a small batch, also if the first goes ahead. */
 const WAYS = {
@@ -29,7 +24,6 @@ const WAYS = {
     always: { at: 'receive', delay: '1ms' },
     first: [{}],
     few: [1],
-    inHandMsMin: QUICK_MS,
   },
 } as const;
 
@@ -38,38 +32,44 @@ const WAYS = {
  * depend on it. Not every batch shows in the times of its acks, so the first that is in hand with a later one counts too.
  */
 export function amidNewerAtEach(fault: keyof typeof WAYS): PointFinder {
-  const { trigger, always, first, few, inHandMsMin } = WAYS[fault];
+  const { trigger, always, first, few } = WAYS[fault];
   return ({ baseline, options }) => {
-    const { services, streams, sends, sentByTest } = baseline;
+    const { services, streams, sends, sentByTest, listEnds } = baseline;
     if (options.redelivery === 'ackWait') return [];
     const numberOf = numbersOf(services, sends);
     return services.flatMap((service) => {
       const frames = (service.hasSiblings ? [] : framesOf(trigger, service, baseline))
         .map((frame) => ({ ...frame, hold: (numberOf(frame.step) ?? 0) + 1 }))
         .filter(({ step, where }) => where.nth! <= NTH_MAX && isDurableIn(streams, step))
-        // The last message stays back, so that work follows.
-        .filter(({ hold }) => hold > (service.sentBefore ?? 0) + 1 && hold < sentByTest)
+        .filter(({ hold }) => hold > (service.sentBefore ?? 0) + 1)
         .sort((one, other) => one.hold - other.hold);
       return [...groupBy(frames, ({ site }) => site).values()].flatMap((own) => {
         const source = sourceKey(own[0]!.step);
-        const seen = companyIn(
-          service.steps.filter((step) => sourceKey(step) === source),
-          own.at(-1)!.step,
-        );
+        const steps = service.steps.filter((step) => sourceKey(step) === source);
+        const seen = companyIn(steps, own.at(-1)!.step);
         if (seen === null) return [];
+        // The last message stays back, so that work follows.
+        const spare = [...new Set(steps.flatMap((step) => numberOf(step) ?? []))].filter(
+          (number) => number < sentByTest && listEnds?.has(number) !== true,
+        );
         const together = own.filter(({ step }) => seen.isOutOfTurn || seen.batched.has(step.seq));
         const openers = [
           together[0],
           own.find(({ step }) => seen.batched.has(step.seq)),
-          own.find(({ step }) => (seen.inHandMs.get(step.seq) ?? -1) >= inHandMsMin),
+          own.find(({ step }) => seen.accompanied.has(step.seq)),
         ];
         return own.flatMap((frame) => {
           const { where, hold } = frame;
-          const most = Math.min(NEWER_MAX, sentByTest - hold);
-          const [isOpener, at] = [openers.includes(frame), together.indexOf(frame)];
-          const some = at < 0 ? null : Math.min(few[at % few.length]!, most);
-          const ways: Point[] = isOpener ? first.map((way) => ({ ...way, amidNewer: most })) : [];
-          if (some !== null && !(isOpener && some === most)) ways.push({ amidNewer: some });
+          const most = Math.min(NEWER_MAX, spare.filter((number) => number >= hold).length);
+          if (most === 0) return [];
+          const at = together.indexOf(frame);
+          const inTurn = at < 0 ? [] : [{ amidNewer: Math.min(few[at % few.length]!, most) }];
+          const ways: Point[] = openers.includes(frame)
+            ? [
+                ...first.map((way) => ({ ...way, amidNewer: most })),
+                ...few.flatMap((count) => (count < most ? { amidNewer: count } : [])),
+              ]
+            : inTurn;
           return ways.map((way): Goal => ({
             points: [{ ...where, ...always, hold, ...way }],
             isExtra: true,
@@ -84,8 +84,8 @@ export function amidNewerAtEach(fault: keyof typeof WAYS): PointFinder {
 interface Company {
   readonly isOutOfTurn: boolean;
   readonly batched: ReadonlySet<number | undefined>;
-  /** How long it had each of those before whose end a later one came. */
-  readonly inHandMs: ReadonlyMap<number | undefined, number>;
+  /** A later one came before its end, which was not at once. */
+  readonly accompanied: ReadonlySet<number | undefined>;
 }
 
 /**
@@ -104,12 +104,13 @@ function companyIn(steps: readonly TimedStep[], last: TimedStep): Company | null
     deliveries.findIndex(({ seq }) => seq === last.seq) + 1 + NEWER_MAX,
   );
   const accompanied = early.filter(
-    ({ seq }, at) => (early[at + 1]?.atMs ?? Infinity) < endsMs.get(seq)!,
+    ({ seq, atMs }, at) =>
+      Math.max(early[at + 1]?.atMs ?? Infinity, atMs + QUICK_MS) < endsMs.get(seq)!,
   );
   return {
     isOutOfTurn: endOutOfTurn(ends),
     batched: new Set(Array.from(waitingInBatches(early, steps), ({ seq }) => seq)),
-    inHandMs: new Map(accompanied.map(({ seq, atMs }) => [seq, endsMs.get(seq)! - atMs])),
+    accompanied: new Set(accompanied.map(({ seq }) => seq)),
   };
 }
 

@@ -7,6 +7,8 @@ import { isChosen, withoutIds } from './sites.js';
 
 /** Servers and clients make up names of this length, and about one in 300 looks like a word. */
 const MADE_UP_LENGTH = 8;
+/** Such as `s3`, `001` or `OrdersV2`, and no process id. */
+const NAME_PART = /^(.{0,3}|[A-Za-z][a-z]{5,}[A-Z\d]{0,3})$/;
 /** No service is down for that long. */
 const KEPT_MS_MIN = 30_000;
 
@@ -21,12 +23,15 @@ export function identityOf(name: string, config: Json, earlier: Names): string {
 
 /** Whether it keeps messages for a service that is down: a durable, or one with a name that is used as such. */
 export function actsAsDurable(consumer: ListedConsumer, earlier: Names): boolean {
-  const config = objectOf(consumer.info['config']);
+  const { name, info } = consumer;
+  const config = objectOf(info['config']);
+  const isLasting =
+    earlier === null
+      ? isChosen(name) || name.split(/[_-]/).every((part) => isChosen(part) || NAME_PART.test(part))
+      : earlier.has(name) || identityOf(name, config, earlier) === name;
   return (
     isDurable(consumer) ||
-    (identityOf(consumer.name, config, earlier) === consumer.name &&
-      config['ack_policy'] !== 'none' &&
-      expiryMsOf(consumer) >= KEPT_MS_MIN)
+    (isLasting && config['ack_policy'] !== 'none' && expiryMsOf(consumer) >= KEPT_MS_MIN)
   );
 }
 

@@ -44,8 +44,10 @@ export class Help {
   readonly #helped: Helped;
   /** The keys of the consumers that had newer messages when they got help. */
   readonly #backlogged = new Set<string>();
-  /** By message: the requests for redeliveries that wait for a newer message of their consumer. Null: none waits. */
-  #deferred: Map<string, { readonly source: string; readonly ask: () => void }> | null;
+  /** By sequence: the requests for redeliveries that wait for a newer message of the point's consumer. Null: none waits. */
+  #deferred: Map<number | undefined, () => void> | null;
+  /** The key of that consumer; null: none has waited. */
+  #deferredSource: string | null = null;
   #hasBegun = false;
   #isEarly = false;
 
@@ -112,18 +114,21 @@ export class Help {
 
   /** Call it with each step. */
   add(step: Step): void {
-    if (step.kind !== 'delivery' || this.#deferred === null) return;
-    const all = [...this.#deferred.values()];
-    if (!all.some(({ source }) => source === sourceKey(step))) return;
+    if (step.kind !== 'delivery' || sourceKey(step) !== this.#deferredSource) return;
+    const all = [...(this.#deferred?.values() ?? [])];
     this.#deferred = null;
-    for (const { ask } of all) attempt(ask);
+    for (const ask of all) attempt(ask);
   }
 
   #schedule(message: Pick<Step, 'stream' | 'consumer' | 'seq'>, ask: () => void): void {
-    if (Date.now() > this.#helped.recovery.endedMs + NEWER_WITHIN_MS) this.#deferred = null;
-    const source = sourceKey(message);
-    if (this.#deferred === null) ask();
-    else this.#deferred.set(`${source} ${message.seq}`, { source, ask });
+    const { point, recovery } = this.#helped;
+    if (Date.now() > recovery.endedMs + NEWER_WITHIN_MS) this.#deferred = null;
+    const isOwn = (['stream', 'consumer'] as const).every(
+      (key) => (point[key] ?? message[key]) === message[key],
+    );
+    if (this.#deferred === null || !isOwn) return ask();
+    this.#deferredSource = sourceKey(message);
+    this.#deferred.set(message.seq, ask);
   }
 
   /** A step of a slow source, if each of those had nothing to deliver but what lockstep asked for. */

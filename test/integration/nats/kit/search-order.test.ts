@@ -115,6 +115,29 @@ onServers('the order and the pace of a test', () => {
       expect(trials.some(({ point }) => point?.dueAtStart)).toBe(true);
     });
 
+    it('the newer messages are those of its own consumer, beside another consumer and stream', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        const streams = [
+          await nats.stream({ name: 'OTHER', subjects: ['other.>'] }),
+          await nats.stream(JOBS),
+        ];
+        const env = { HAS_AUDIT: 'yes', BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'together.mjs'], { ...IN_FIXTURES, env });
+        for (const body of ['a1', 'a2', 'b1'])
+          for (const each of streams)
+            await each.publish({ subject: `${each.name.toLowerCase()}.a`, body });
+        await nats.settled();
+      };
+      const options = { only: ['killBeforeAck'], extraPoints: 6 } as const;
+      const { verdict, trials, notTested } = await searches.search(test, options);
+      const points = trials.map(({ point }) => point);
+      expect(points).toContainEqual(expect.objectContaining({ consumer: 'worker', amidNewer: 1 }));
+      expect([verdict, notTested.join()]).toEqual([
+        'ok',
+        expect.not.stringContaining('worker right behind'),
+      ]);
+    });
+
     it('a correct one passes there with a proof, also on a stream that renames its source', async () => {
       const options = { only: ['killBeforeAck'], extraPoints: 1 } as const;
       const { verdict, trials, notTested } = await searches.search(
@@ -123,7 +146,7 @@ onServers('the order and the pace of a test', () => {
       );
       expect(verdict).toBe('ok');
       expect(trials.filter(({ point }) => point?.amidNewer)).toHaveLength(2);
-      expect(notTested.join()).not.toContain('newer messages');
+      expect(notTested.join()).not.toContain('newer message');
     });
 
     it('the wait for a lost confirmation does not count toward the limits of the test', async () => {

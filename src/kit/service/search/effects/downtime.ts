@@ -22,6 +22,8 @@ import { metMessages, stopAmidMessages, type Shutdown } from './shutdown.js';
 const FOR_A_HELD_MESSAGE = { withinMs: 1_000, everyMs: 10 };
 /** A message may have to pass other services, or never lead to one for this service. */
 const FOR_THE_STREAM = { withinMs: 5_000, everyMs: 20 };
+/** Most messages for another stream lead to none, and all these waits have to end within an ack wait. */
+const FOR_A_COPY = { withinMs: 250, everyMs: 20 };
 /** The test may have no message at all for a durable. */
 const MESSAGES_MAX = 100;
 /** A service can also name the sequence or the time of the last message. */
@@ -199,7 +201,7 @@ async function storeForEach(
 }
 
 /**
- * Call it before the service ends. The result lets the test's messages through until `count` can be for that consumer.
+ * Call it before the service ends. The result lets the test's messages through until that consumer has `count` to deliver.
  *
  * @internal
  */
@@ -208,18 +210,26 @@ export function storingWhileDown(
   { stream, consumer }: Pick<Step, 'stream' | 'consumer'>,
   on: Injection,
 ): () => Promise<void> {
+  const { client, signal } = on.parts;
   const keepsRuleWith = keepsRule(on);
   return async () => {
     const all = await asHarness(consumersOf(on));
     const own = all.filter((each) => each.stream === stream && each.name === consumer);
     const isKept = keepsRuleWith(all);
     await untilHeld(on);
-    let left = count;
-    for (let sent = 0; left > 0 && sent < MESSAGES_MAX && !on.parts.signal.aborted; sent++) {
+    let stored = 0;
+    const look = async (): Promise<void> => {
+      const asked = client.requestWithRetries((admin) => admin.consumerInfo(stream!, consumer!));
+      stored = numberOf((await asHarness(asked))['num_pending']);
+    };
+    for (let sent = 0; sent < MESSAGES_MAX && !signal.aborted; sent++) {
+      const before = stored;
       const to = on.gate.letOneThrough((each) => each !== null && isKept(each))?.destination;
       if (!to) return;
-      if (mayReach(own, to, all)) left--;
       await untilHeld(on);
+      const pace = own.some((each) => isFor(each, to)) ? FOR_THE_STREAM : FOR_A_COPY;
+      if (mayReach(own, to, all)) await poll(pace, look, () => signal.aborted || stored > before);
+      if (stored >= count) return;
     }
   };
 }

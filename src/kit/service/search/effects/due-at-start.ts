@@ -1,5 +1,6 @@
 /** Keeps a killed service down until its message is due again, so that it comes as soon as the service can get it, or amid newer ones. */
 import { plain } from '../../../../base/one-line.js';
+import { counted } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import { sourceKey } from '../../proxy/in-hand.js';
 import type { Step } from '../../proxy/traffic.js';
@@ -10,6 +11,8 @@ import { endProcess, type Ending } from './process.js';
 const FOR_THE_REPETITION = { withinMs: 3_000, everyMs: 20 };
 /** A service may warm up before it reads. */
 const FOR_A_STEP = { withinMs: 10_000, everyMs: 20 };
+/** So few are meant to fit a small batch. Of more, a service may take only some at once. */
+const EXACT_MAX = 2;
 
 interface Outage extends Ending {
   /** Whether the message was due again by the start. */
@@ -78,26 +81,31 @@ export function whileDue(
 
 function withNewer(proof: Proof, { wasFinished }: Outage, on: Injection): Proof {
   const left = leftBy(on);
-  const side = on.point.dueAtStart === true ? 'before' : 'behind';
+  const { fault, dueAtStart = false, amidNewer: count = 0 } = on.point;
+  const isExact = !dueAtStart && count <= EXACT_MAX;
+  const newer = isExact ? counted(count, 'newer message') : 'newer messages';
   const consumer = left?.consumer === undefined ? '' : ` to ${plain(left.consumer)}`;
-  const situation = `${nameOf(left)}${consumer} right ${side} newer messages`;
-  return left !== undefined && wasFinished === true && cameAmidNewer(left, on)
+  const situation = `${nameOf(left)}${consumer} right ${dueAtStart ? 'before' : 'behind'} ${newer} after ${fault}`;
+  const met = left !== undefined && wasFinished === true ? newerMet(left, on) : 0;
+  return (isExact ? met === count : met > 0)
     ? { ...proof, tested: [...(proof.tested ?? []), situation] }
     : { ...proof, notTested: [...proof.notTested, situation] };
 }
 
-/** Whether the service had it in hand together with a newer message, which came on the side that the point asks for. */
-function cameAmidNewer(left: Step, on: Injection): boolean {
+/** How many newer messages had come when the service had it in hand with one, on the side that the point asks for. 0: it never had. */
+function newerMet(left: Step, on: Injection): number {
   const inHand = new Set<number | undefined>();
+  let count = 0;
   for (const { kind, seq, attempt = 1, handling } of stepsSince(left, on)) {
     if (handling !== undefined) inHand.delete(seq);
-    if (kind !== 'delivery' || (seq !== left.seq && attempt > 1)) continue;
     const isLeft = seq === left.seq;
+    if (kind !== 'delivery' || (!isLeft && attempt > 1)) continue;
+    if (!isLeft) count++;
     const isMet = on.point.dueAtStart === true ? inHand.has(left.seq) : isLeft && inHand.size > 0;
-    if (isMet) return true;
+    if (isMet) return count;
     inHand.add(seq);
   }
-  return false;
+  return 0;
 }
 
 /** Those of its consumer since the kill. */

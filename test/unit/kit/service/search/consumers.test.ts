@@ -45,3 +45,16 @@ it.each([
   const consumer = { stream: 'IN', name, info: { config } };
   expect(actsAsDurable(consumer, new Set(['books']))).toBe(expected);
 });
+
+it.each([
+  ...['s3-uploader', 'orders-v2-worker', 'worker_001', 'OrdersV2', 'Payments'].map(
+    (name) => [name, true] as const,
+  ),
+  ...['Kx7fQ2mB', 'worker-31040', 'worker-a8k2', 'QbertXyzAbcDEFghijklmn'].map(
+    (name) => [name, false] as const,
+  ),
+])('in a first trial, the name %s lasts: %s', (name, expected) => {
+  const consumer = { stream: 'IN', name, info: { config: { inactive_threshold: 300e9 } } };
+  expect(actsAsDurable(consumer, null)).toBe(expected);
+  expect(actsAsDurable(consumer, new Set([name]))).toBe(true);
+});
