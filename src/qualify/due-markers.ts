@@ -4,7 +4,7 @@ import { counted, grouped } from '../base/text.js';
 import { isQueue } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Published } from './ledger.js';
-import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
+import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS, writesMarkers, type LimitPeriod } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import { mayHaveFilledWithMarkers } from './reach.js';
 import type { TestedStream } from './stream.js';
@@ -26,28 +26,33 @@ export function missingMarkers(
 ): Obstacle[] {
   const { ledger, markers, releasedMs, subjectOf } = stream;
   const all = stream.periods(Infinity);
-  const sinceMs = maxOf(all.flatMap((each) => (writesMarkers(each) ? [] : each.untilMs)));
   const isEverQueue = all.some(({ facts }) => isQueue(facts.config));
   if (
-    sinceMs === Infinity ||
+    !all.some(writesMarkers) ||
     isEverQueue ||
     mayHaveFilledWithMarkers(all, ledger.messages, subjectOf)
   )
     return [];
   const marked = new Set(Array.from(markers.values(), ({ subject }) => subject));
-  const agesMs = all.map(({ facts }) => facts.maxAgeMs || Infinity);
-  const [shortestMs, longestMs] = [minOf(agesMs), maxOf(agesMs) + EXPIRY_GRACE_MS];
+  const shortestMs = minOf(all.map(ageMsOf));
+  const isDue = ({ sentMs }: Published): boolean => {
+    const untilMs = expiredByMs(sentMs, all);
+    const fromMs = sentMs + shortestMs - CLOCK_SLACK_MS;
+    return (
+      all.every((each) => writesMarkers(each) || each.untilMs < fromMs || each.fromMs > untilMs) &&
+      // A server that starts may drop expired messages without a marker.
+      !disturbances.mayRepeat(sentMs, untilMs)
+    );
+  };
   const counts = countsBy(ledger.messages, subjectOf);
   const expired = ledger.messages.filter(
     (each): each is Published & { seq: number } =>
       each.seq !== null &&
-      each.sentMs + shortestMs - CLOCK_SLACK_MS > sinceMs &&
       counts.get(subjectOf(each)) === 1 &&
       !marked.has(subjectOf(each)!) &&
       each.sentMs + shortestMs < Date.now() &&
       releasedMs(each.seq, each) === Infinity &&
-      // A server that starts may drop expired messages without a marker.
-      !disturbances.mayRepeat(each.sentMs, each.sentMs + longestMs),
+      isDue(each),
   );
   return copies.flatMap(({ server, held, before, after, upTo }) => {
     const gone = expired.filter(({ seq }) => seq <= before.last && !held.has(seq));
@@ -61,6 +66,18 @@ export function missingMarkers(
     const text = `${server} has emptied ${counted(amount, 'subject')} by max_age without a delete marker`;
     return { symptom: 'lost', amount, parts: ['markers'], text };
   });
+}
+
+/** A later update cannot matter to a message. An earlier, higher `max_age` can, through the timer that it has set. */
+function expiredByMs(sentMs: number, periods: readonly LimitPeriod[]): number {
+  let byMs = sentMs;
+  for (const period of periods)
+    if (period.fromMs <= byMs) byMs = Math.max(byMs, sentMs + ageMsOf(period) + EXPIRY_GRACE_MS);
+  return byMs;
+}
+
+function ageMsOf({ facts }: LimitPeriod): number {
+  return facts.maxAgeMs || Infinity;
 }
 
 /** The markers from after the faults that follow one which was read by then, with no message of their subject in between. */

@@ -7,6 +7,7 @@ import { isInMemory, limitOf, refusingLimits } from './config.js';
 import { bytesOf, sizeAsSent, TTL_HEADER, type Published } from './ledger.js';
 import {
   appliedFromMs,
+  CLOCK_SLACK_MS,
   configsIn,
   EXPIRY_GRACE_MS,
   RECORD_BYTES,
@@ -114,14 +115,19 @@ export function excessIn(
   return copies.flatMap(({ server, held, markers, bytes = 0 }) => {
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
-    const taken = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
+    const answered = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
+    const taken = isLifted ? answered : all;
     const replaces = (message: Published): boolean =>
       mayReplace(
         message,
         configsAt(message, periods),
         rules.counts.get(rules.subjectOf(message)) ?? 0,
       );
-    const lasts = [taken.findLast(([, each]) => !replaces(each)), taken.at(-1)];
+    // More can have expired before a message without an answer, so the last with one counts too.
+    const lasts = [answered, taken].flatMap((own) => [
+      own.findLast(([, each]) => !replaces(each)),
+      own.at(-1),
+    ]);
     const seen = rules.sightings.get(server) ?? [];
     const excessOf = (
       key: Limit,
@@ -177,13 +183,15 @@ export function oversized(
   messages: readonly Published[],
   periods: readonly LimitPeriod[],
 ): Obstacle[] {
-  const large = messages.filter(
-    (message) =>
-      (message.seq !== null || message.wasRead === true) &&
-      configsAt(message, periods).every(
-        (each) => sizeAsSent(message) > limitOf(each, 'max_msg_size'),
-      ),
-  );
+  const large = messages.filter((message) => {
+    const { seq, wasRead, sentMs, storedMs = Infinity } = message;
+    if (seq === null && wasRead !== true) return false;
+    // A leader checks the size before it sets the timestamp.
+    const { acknowledgedMs: byMs = Math.max(sentMs, storedMs) + CLOCK_SLACK_MS } = message;
+    return configsIn(periods, sentMs, byMs).every(
+      (each) => sizeAsSent(message) > limitOf(each, 'max_msg_size'),
+    );
+  });
   return proven('lingering', 'max_msg_size', large, (_, amount) => {
     return `it has taken ${counted(amount, 'message')} beyond its max_msg_size`;
   });
@@ -192,7 +200,7 @@ export function oversized(
 /** Whether the leader can have had its room for a later message. A replica that catches up removes it later. */
 function mayHaveExpired(
   { sentMs, headers }: Published,
-  { acknowledgedMs = Infinity }: Published,
+  { acknowledgedMs = Date.now() }: Published,
   periods: readonly LimitPeriod[],
 ): boolean {
   const lifeMs = ttlMs(headers?.[TTL_HEADER] ?? null);

@@ -36,6 +36,8 @@ export interface Published {
   refusedMs?: number;
   /** A replica, a copy or a consumer has given it back. */
   wasRead?: boolean;
+  /** The earliest timestamp with which it came back. */
+  storedMs?: number;
   /** It got a permanent error or a conflict, or was called a duplicate. */
   isRejected?: boolean;
   /** It belongs to an atomic batch that was never complete. */

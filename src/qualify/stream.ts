@@ -403,6 +403,7 @@ export class TestedStream {
     this.places.note(seq, message, Date.now());
     this.sizes.set(message, Math.min(this.sizes.get(message) ?? Infinity, sizeAsRead(found)));
     message.wasRead = true;
+    message.storedMs = Math.min(message.storedMs ?? Infinity, Number(found.timestamp) / 1e6);
     return message;
   };
 

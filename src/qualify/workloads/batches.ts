@@ -10,7 +10,7 @@ import type { Published } from '../ledger.js';
 import { BATCH_ID } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { Deck } from './deck.js';
-import { asQueue, excludes, without } from './rules.js';
+import { asQueue, excludes, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const LENGTHS = [2, 3, 4, 5];
@@ -132,7 +132,9 @@ class Batches implements Client {
     const length = overfillOf(configs());
     if (length === 0 || !publisher.hasOwnSubjects) return null;
     const subject = publisher.nextSubject(true);
-    this.#hasOverfilled = true;
+    const current = configs().at(-1)!;
+    this.#hasOverfilled =
+      length > limitOf(current, 'max_msgs_per_subject') && withoutOwnSubjects(current) === null;
     // The servers may limit the length of a batch.
     const inBatch = Math.min(length, LENGTHS.at(-1)!);
     const before = Array.from({ length: length - inBatch }, () => publisher.send(subject, {}));

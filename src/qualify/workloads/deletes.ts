@@ -97,7 +97,10 @@ class Deletes implements Client {
   async prepare(): Promise<void> {
     if (!this.#removals.allows('deny_purge')) return;
     // Without idle subjects, the purges of single subjects can remove all.
-    const spares = this.#bounds !== null && this.#context.publisher.hasOwnSubjects;
+    const spares =
+      this.#bounds !== null &&
+      this.#context.publisher.hasOwnSubjects &&
+      this.#removals.hasOwnSubjects;
     this.#leftOut = [
       ...(this.#bounds === null ? [] : [DEPTHS.deep]),
       ...(spares ? [] : [DEPTHS.spared]),

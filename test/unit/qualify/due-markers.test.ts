@@ -91,3 +91,22 @@ it.each<[string, heldBy: number[][], last: number, amounts: number[]]>([
   }));
   expect(falseMarkers(stream, copies).map(({ amount }) => amount)).toEqual(amounts);
 });
+
+it.each<[Json, fromMs: number, crashMs: number, number[]]>([
+  [{ subject_delete_marker_ttl: 0 }, 12_000, Infinity, [3]],
+  [{ subject_delete_marker_ttl: 0 }, 10_000, Infinity, []],
+  [{ max_age: 3600e9 }, 12_000, 20_000, [3]],
+  [{ max_age: 3600e9 }, 10_000, 20_000, []],
+])('markers are missing, and the update %j comes at %i ms', (update, fromMs, crashMs, missing) => {
+  const [before, after] = [streamOf('abc'), streamOf('abc', update)];
+  const periods = [
+    { ...before.periods(0)[0]!, untilMs: fromMs + 10 },
+    { ...after.periods(0)[0]!, fromMs },
+  ];
+  const state = { first: 4, last: 3, messages: 0 };
+  const copy = { server: 'n1', held: new Map(), upTo: Infinity, before: state, after: state };
+  const found = missingMarkers({ ...before, periods: () => periods }, [copy], {
+    mayRepeat: (_, untilMs = 0) => crashMs <= untilMs,
+  });
+  expect(found.map(({ amount }) => amount)).toEqual(missing);
+});

@@ -321,3 +321,35 @@ it.each([
   const facts = factsOfConfig({ name: 'S', max_msg_size: sent - over });
   expect(oversized([message], [{ facts, fromMs: 0, untilMs: 50 }])).toHaveLength(length);
 });
+
+it.each([
+  [100, 1],
+  [900, 0],
+])(
+  'a large message without an answer is stored at %i ms, and the limit goes at 1 s',
+  (storedMs, length) => {
+    const message = { ...new Ledger(0).add('a', 500, 50), wasRead: true, storedMs };
+    const periods = [{ max_msg_size: 100 }, {}].map((config, at) => {
+      return {
+        facts: factsOfConfig({ name: 'S', ...config }),
+        fromMs: 1_000 * at,
+        untilMs: 1_000 * (at + 1),
+      };
+    });
+    expect(oversized([message], periods)).toHaveLength(length);
+  },
+);
+
+it('a full stream must not store a message that it leaves unanswered', () => {
+  const ledger = new Ledger(0);
+  const held = new Map([1, 2].map((seq) => [seq, ledger.add('a', 16, 0)]));
+  Object.assign(held.get(1)!, { seq: 1, acknowledgedMs: 1 });
+  const facts = factsOfConfig({ name: 'S', max_msgs: 1, discard: 'new' });
+  const rules = {
+    ...RULES,
+    configs: [facts.config],
+    periods: [{ facts, fromMs: 0, untilMs: 20 }],
+    readMs: 20,
+  };
+  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toMatchObject([{ amount: 1 }]);
+});

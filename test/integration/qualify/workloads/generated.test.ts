@@ -540,13 +540,14 @@ it.each([
 });
 
 it.each([
-  [['s.*'], []],
-  [['s.a'], ['a batch beyond max_msgs_per_subject']],
+  [{}, []],
+  [{ subject_transform: { src: 's.*', dest: 'merged' } }, ['a batch beyond max_msgs_per_subject']],
+  [{ subjects: ['s.a'] }, ['a batch beyond max_msgs_per_subject']],
 ])(
-  'batches on %j under a limit of 64 for each subject leave %j untested',
-  async (subjects, topics) => {
+  'batches with %j under a limit of 64 for each subject leave %j untested',
+  async (own, topics) => {
     const onEnd = vi.fn<(stream: TestedStream) => void>();
-    const config = { subjects, max_msgs_per_subject: 64 };
+    const config = { ...own, max_msgs_per_subject: 64 };
     await run({ workloads: ['batches'], config, pauseMs: 1_000 }, null, 1, onEnd);
     const [stream] = onEnd.mock.lastCall!;
     expect(stream.workloads.get('batches')!.untested).toEqual(topics);

@@ -23,7 +23,7 @@ it.each([
   [2, true, [DEPTHS.spared]],
 ])('with seed %i and idle subjects: %s, a pass names %j', async (seed, hasOwnSubjects, topics) => {
   const client = deletes.clientOf({
-    configs: () => [{ name: 'S', subjects: ['s'] }],
+    configs: () => [{ name: 'S', subjects: ['s.*'] }],
     prng: createPrng(1),
     publisher: { hasOwnSubjects, nextSubject: () => 's', publish: () => ({ seq: 2 }) },
   } as never);
