@@ -1612,6 +1612,17 @@ it.each([
   expect(due.map(({ hold }) => hold)).toEqual(expect.arrayContaining(holds));
 });
 
+it('a last batch that waits for its timer does not hide the full ones', () => {
+  const acksMs = [30, 30, 30, 60, 60, 60, 300, 300];
+  const messages = acksMs.map((ackedMs, at) => ({ subject: 'in.a', receivedMs: at, ackedMs }));
+  const { trials } = planSearch(baselineOf(messages), {
+    ...optionsOf('killBeforeAck'),
+    extraPoints: 25,
+  });
+  const places = trials.flatMap(({ point }) => (point.amidNewer === undefined ? [] : point.nth));
+  expect([...new Set(places)]).toEqual([1, 2, 4, 5]);
+});
+
 it('the acks of another consumer do not hide a batch', () => {
   const messages = [300, 360, 420, 480].map((ackedMs, at) => ({
     subject: 'in.a',

@@ -1,10 +1,10 @@
 /** A service that takes messages together can mistake a redelivery among newer ones for one of them, or those for it. */
-import { groupBy } from '../../../base/collections.js';
+import { groupBy, maxOf } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import type { TimedStep } from '../proxy/traffic.js';
-import { waitingInBatches } from './batches.js';
+import { waitsInBatches } from './batches.js';
 import { framesOf } from './extra-points.js';
-import { QUICK_MS, type Goal, type Point, type PointFinder } from './goal.js';
+import { QUICK_MS, type Point, type PointFinder } from './goal.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn } from './sites.js';
 
@@ -27,63 +27,81 @@ const WAYS = {
   },
 } as const;
 
-/**
- * At each message that is handled together with a later one. The first of them begins a batch, and has the most that
- * depend on it. Not every batch shows in the times of its acks, so the first that is in hand with a later one counts too.
- */
+type Way = (typeof WAYS)[keyof typeof WAYS];
+
+/** A frame of a message, and the first of the test's messages that follows that. */
+interface Frame {
+  readonly step: TimedStep;
+  readonly where: Point;
+  readonly hold: number;
+}
+
+/** At each message of a durable that is handled together with a later one. */
 export function amidNewerAtEach(fault: keyof typeof WAYS): PointFinder {
-  const { trigger, always, first, few } = WAYS[fault];
+  const way = WAYS[fault];
   return ({ baseline, options }) => {
     const { services, streams, sends, sentByTest, listEnds } = baseline;
     if (options.redelivery === 'ackWait') return [];
     const numberOf = numbersOf(services, sends);
+    // The last message stays back, so that work follows.
+    const isSpare = (number: number): boolean =>
+      number < sentByTest && listEnds?.has(number) !== true;
     return services.flatMap((service) => {
-      const frames = (service.hasSiblings ? [] : framesOf(trigger, service, baseline))
+      const frames = (service.hasSiblings ? [] : framesOf(way.trigger, service, baseline))
         .map((frame) => ({ ...frame, hold: (numberOf(frame.step) ?? 0) + 1 }))
         .filter(({ step, where }) => where.nth! <= NTH_MAX && isDurableIn(streams, step))
         .filter(({ hold }) => hold > (service.sentBefore ?? 0) + 1)
         .sort((one, other) => one.hold - other.hold);
       return [...groupBy(frames, ({ site }) => site).values()].flatMap((own) => {
-        const source = sourceKey(own[0]!.step);
-        const steps = service.steps.filter((step) => sourceKey(step) === source);
-        const seen = companyIn(steps, own.at(-1)!.step);
-        if (seen === null) return [];
-        // The last message stays back, so that work follows.
-        const spare = [...new Set(steps.flatMap((step) => numberOf(step) ?? []))].filter(
-          (number) => number < sentByTest && listEnds?.has(number) !== true,
-        );
-        const together = own.filter(({ step }) => seen.isOutOfTurn || seen.batched.has(step.seq));
-        const openers = [
-          together[0],
-          own.find(({ step }) => seen.batched.has(step.seq)),
-          own.find(({ step }) => seen.accompanied.has(step.seq)),
-        ];
-        return own.flatMap((frame) => {
-          const { where, hold } = frame;
-          const most = Math.min(NEWER_MAX, spare.filter((number) => number >= hold).length);
-          if (most === 0) return [];
-          const at = together.indexOf(frame);
-          const inTurn = at < 0 ? [] : [{ amidNewer: Math.min(few[at % few.length]!, most) }];
-          const ways: Point[] = openers.includes(frame)
-            ? [
-                ...first.map((way) => ({ ...way, amidNewer: most })),
-                ...few.flatMap((count) => (count < most ? { amidNewer: count } : [])),
-              ]
-            : inTurn;
-          return ways.map((way): Goal => ({
-            points: [{ ...where, ...always, hold, ...way }],
-            isExtra: true,
-          }));
-        });
+        const steps = service.steps.filter((step) => sourceKey(step) === sourceKey(own[0]!.step));
+        const company = companyIn(steps, own.at(-1)!.step);
+        const spare = [...new Set(steps.flatMap((step) => numberOf(step) ?? []))].filter(isSpare);
+        const points = company === null ? [] : pointsAt(own, way, company, spare);
+        return points.map((point) => ({ points: [point], isExtra: true }));
       });
     });
   };
 }
 
+/**
+ * @param frames  of one kind, in the test's order
+ * @param spare  the numbers of the test's messages that can be stored for their consumer
+ */
+function pointsAt(
+  frames: readonly Frame[],
+  { always, first, few }: Way,
+  { isOutOfTurn, batchedMs, accompanied }: Company,
+  spare: readonly number[],
+): Point[] {
+  const together = frames.filter(({ step }) => isOutOfTurn || batchedMs.has(step.seq));
+  const longMs = maxOf([...batchedMs.values()]) / 2;
+  // The first message begins a batch, and has the most that depend on it.
+  const firsts = [
+    together[0],
+    // Those that join no batch can end together too, but soon.
+    together.find(({ step }) => batchedMs.has(step.seq) && batchedMs.get(step.seq)! >= longMs),
+    // Not every batch shows in the times of its acks.
+    frames.find(({ step }) => accompanied.has(step.seq)),
+  ];
+  return frames.flatMap((frame) => {
+    const { where, hold } = frame;
+    const most = Math.min(NEWER_MAX, spare.filter((number) => number >= hold).length);
+    const pointOf = (amidNewer: number): Point => ({ ...where, ...always, hold, amidNewer });
+    if (most === 0) return [];
+    if (firsts.includes(frame))
+      return [
+        ...first.map((own) => ({ ...pointOf(most), ...own })),
+        ...few.filter((count) => count < most).map(pointOf),
+      ];
+    const at = together.indexOf(frame);
+    return at < 0 ? [] : pointOf(Math.min(few[at % few.length]!, most));
+  });
+}
+
 /** Which messages of a consumer, by sequence, the service had together with later ones. */
 interface Company {
   readonly isOutOfTurn: boolean;
-  readonly batched: ReadonlySet<number | undefined>;
+  readonly batchedMs: ReadonlyMap<number | undefined, number>;
   /** A later one came before its end, which was not at once. */
   readonly accompanied: ReadonlySet<number | undefined>;
 }
@@ -109,7 +127,7 @@ function companyIn(steps: readonly TimedStep[], last: TimedStep): Company | null
   );
   return {
     isOutOfTurn: endOutOfTurn(ends),
-    batched: new Set(Array.from(waitingInBatches(early, steps), ({ seq }) => seq)),
+    batchedMs: waitsInBatches(early, steps),
     accompanied: new Set(accompanied.map(({ seq }) => seq)),
   };
 }

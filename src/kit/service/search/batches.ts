@@ -52,19 +52,19 @@ export function unevenBatches(steps: readonly TimedStep[]): [full: Batch, smalle
 }
 
 /**
- * By their ends, those of the messages that a batch has kept waiting for a later one. Others may be answered at once.
+ * By sequence: for how long a batch has kept each message that ends together with a later one.
  *
  * @param inputs  of one source, in their order
  */
-export function waitingInBatches(
+export function waitsInBatches(
   inputs: readonly TimedStep[],
   steps: readonly TimedStep[],
-): Set<TimedStep> {
-  const ends = inputs
-    .filter((step, at) => inputs.slice(at + 1).some((later) => endsWith(step, later, steps)))
-    .map((step) => endOf(step, steps)!);
-  const silencesMs = ends.map((end) => silenceBefore(end, steps));
-  return new Set(ends.filter((_, at) => silencesMs[at]! >= TOGETHER * maxOf(silencesMs)));
+): Map<number | undefined, number> {
+  return new Map(
+    inputs
+      .filter((step, at) => inputs.slice(at + 1).some((later) => endsWith(step, later, steps)))
+      .map((step) => [step.seq, silenceBefore(endOf(step, steps)!, steps)]),
+  );
 }
 
 /** @param all  of one instance and source */
