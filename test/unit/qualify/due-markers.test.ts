@@ -106,7 +106,7 @@ it.each<[Json, fromMs: number, crashMs: number, number[]]>([
   const state = { first: 4, last: 3, messages: 0 };
   const copy = { server: 'n1', held: new Map(), upTo: Infinity, before: state, after: state };
   const found = missingMarkers({ ...before, periods: () => periods }, [copy], {
-    mayRepeat: (_, untilMs = 0) => crashMs <= untilMs,
+    mayRepeat: (_, untilMs) => crashMs <= untilMs,
   });
   expect(found.map(({ amount }) => amount)).toEqual(missing);
 });
