@@ -13,6 +13,7 @@ import { feedsCopy, lookAtCopies } from './copies.js';
 import { Heartbeats } from './heartbeats.js';
 import type { Traffic } from './proxy/traffic.js';
 import { Quiet, QUIET_MS } from './quiet.js';
+import { actsAsDurable } from './search/consumers.js';
 import { DEFAULT_ACK_WAIT_MS } from './records.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
@@ -113,6 +114,21 @@ async function unreadyService(services: readonly Service[]): Promise<string | nu
   return null;
 }
 
+/** A service may poll it. If that has read a second one of this stream, its names may not last. */
+function isUsedAsDurable(
+  consumer: ListedConsumer,
+  all: readonly ListedConsumer[],
+  { parts, services }: Settling,
+): boolean {
+  const alike = all.filter((each) => each.stream === consumer.stream && !isDurable(each));
+  return (
+    actsAsDurable(consumer, parts.traffic.earlierConsumers) &&
+    services.some(({ proxies: { observer } }) =>
+      alike.every((each) => observer.reads(each.stream, each.name) === (each === consumer)),
+    )
+  );
+}
+
 async function lookAtConsumers(
   test: Settling,
   options: SettleOptions,
@@ -125,7 +141,9 @@ async function lookAtConsumers(
     observer.consuming.map((feed) => ({ ...feed, observer })),
   );
   // A process that has ended leaves its ephemeral consumers behind for a while.
-  const required = new Set(all.filter((each) => isDurable(each) || hasReader(each)));
+  const required = new Set(
+    all.filter((each) => isDurable(each) || hasReader(each) || isUsedAsDurable(each, all, test)),
+  );
   for (const { stream, consumer, observer } of subscribed) {
     const ofStream = all.filter((each) => each.stream === stream);
     const own = ofStream.find(({ name }) => name === consumer);

@@ -29,6 +29,16 @@ export function streamedResponses({ services }: Baseline): string[] {
     .map(({ name }) => `a fault of ${name} between an HTTP status and the end of its body`);
 }
 
+/** Its name may be a random one, or not. */
+export function doubtfulDurables({ streams }: Baseline): string[] {
+  return streams
+    .filter(({ hasDoubtfulDurable }) => hasDoubtfulDurable)
+    .map(
+      ({ name }) =>
+        `messages that wait for a restart at a consumer of ${name} (if its name lasts, set durable_name)`,
+    );
+}
+
 /** A handler counts as ended with its first reply. */
 export function repliesInParts({ services, streams }: Baseline): string[] {
   return services.flatMap(({ steps }) =>

@@ -16,23 +16,29 @@ type Names = Traffic['earlierConsumers'];
 
 /** What a consumer has in common with the one that replaces it. */
 export function identityOf(name: string, config: Json, earlier: Names): string {
-  const isNew = name.length === MADE_UP_LENGTH && earlier?.has(name) === false;
-  if (config['durable_name'] !== undefined || (isChosen(name) && !isNew)) return name;
+  if (config['durable_name'] !== undefined || (isChosen(name) && !isNew(name, earlier)))
+    return name;
   return filtersOf({ config }).map(withoutIds).join(' ');
 }
 
 /** Whether it keeps messages for a service that is down: a durable, or one with a name that is used as such. */
 export function actsAsDurable(consumer: ListedConsumer, earlier: Names): boolean {
-  const { name, info } = consumer;
-  const config = objectOf(info['config']);
-  const isLasting =
-    earlier === null
-      ? isChosen(name) || name.split(/[_-]/).every((part) => isChosen(part) || NAME_PART.test(part))
-      : earlier.has(name) || identityOf(name, config, earlier) === name;
+  const { name } = consumer;
+  const isNamed =
+    isChosen(name) || name.split(/[_-]/).every((part) => isChosen(part) || NAME_PART.test(part));
+  return isDurable(consumer) || (isNamed && !isNew(name, earlier) && outlastsItsReader(consumer));
+}
+
+/** Whether a service that knew its name could go on with it after a restart. */
+export function outlastsItsReader(consumer: ListedConsumer): boolean {
   return (
-    isDurable(consumer) ||
-    (isLasting && config['ack_policy'] !== 'none' && expiryMsOf(consumer) >= KEPT_MS_MIN)
+    objectOf(consumer.info['config'])['ack_policy'] !== 'none' &&
+    expiryMsOf(consumer) >= KEPT_MS_MIN
   );
+}
+
+function isNew(name: string, earlier: Names): boolean {
+  return name.length === MADE_UP_LENGTH && earlier?.has(name) === false;
 }
 
 /** The identity of a consumer that the proxies have seen. */

@@ -45,7 +45,7 @@ export class Help {
   /** The keys of the consumers that had newer messages when they got help. */
   readonly #backlogged = new Set<string>();
   /** By sequence: the requests for redeliveries that wait for a newer message of the point's consumer. Null: none waits. */
-  #deferred: Map<number | undefined, () => void> | null;
+  #deferred: Map<number, () => void> | null;
   /** The key of that consumer; null: none has waited. */
   #deferredSource: string | null = null;
   #hasBegun = false;
@@ -115,9 +115,12 @@ export class Help {
   /** Call it with each step. */
   add(step: Step): void {
     if (step.kind !== 'delivery' || sourceKey(step) !== this.#deferredSource) return;
-    const all = [...(this.#deferred?.values() ?? [])];
+    // After a short ack wait it has come by itself, and a nak would take it from its handler.
+    if (this.#deferred?.delete(step.seq!) === true) return;
+    const all = [...(this.#deferred ?? [])].sort(([one], [other]) => one - other);
     this.#deferred = null;
-    for (const ask of all) attempt(ask);
+    // The point's own message is the newest, and no older one may come before it.
+    for (const [, ask] of [...all.slice(-1), ...all.slice(0, -1)]) attempt(ask);
   }
 
   #schedule(message: Pick<Step, 'stream' | 'consumer' | 'seq'>, ask: () => void): void {
@@ -128,7 +131,7 @@ export class Help {
     );
     if (this.#deferred === null || !isOwn) return ask();
     this.#deferredSource = sourceKey(message);
-    this.#deferred.set(message.seq, ask);
+    this.#deferred.set(message.seq!, ask);
   }
 
   /** A step of a slow source, if each of those had nothing to deliver but what lockstep asked for. */

@@ -30,13 +30,13 @@ function relayTest(MISTAKE: string, writer: 'service' | 'test'): SearchedTest {
 }
 
 /** The last job is of another key, so that it repairs nothing. The service does not get an `x`. */
-function togetherTest(MISTAKE: string, { isRenamed = false, isNamed = false } = {}): SearchedTest {
+function togetherTest(MISTAKE: string, { isRenamed = false, name = '' } = {}): SearchedTest {
   return async ({ nats }) => {
     const prefix = isRenamed ? 'in' : 'jobs';
     const stream = await nats.stream(isRenamed ? { name: 'IN', subjects: ['in.>'] } : JOBS);
     const source = { name: 'IN', subject_transforms: [{ src: 'in.>', dest: 'jobs.>' }] };
     if (isRenamed) await nats.stream({ name: 'JOBS', sources: [source] });
-    const env = { MISTAKE, IS_NAMED: isNamed ? 'yes' : '', BOOKS: `${nats.dir}/books` };
+    const env = { MISTAKE, NAME: name, BOOKS: `${nats.dir}/books` };
     await nats.service(['node', 'together.mjs'], { ...IN_FIXTURES, env });
     const bodies = isRenamed ? ['a1', 'a2', 'a3', 'b1'] : ['a1', 'x', 'x', 'a2', 'a3', 'b1'];
     await stream.publish(
@@ -108,11 +108,32 @@ onServers('the order and the pace of a test', () => {
     ])('a consumer that has only a name counts as durable: %j is %s', async (MISTAKE, expected) => {
       const options = { only: ['killBeforeAck'], extraPoints: 2 } as const;
       const { verdict, trials } = await searches.search(
-        togetherTest(MISTAKE, { isNamed: true }),
+        togetherTest(MISTAKE, { name: 'worker' }),
         options,
       );
       expect(verdict).toBe(expected);
       expect(trials.some(({ point }) => point?.dueAtStart)).toBe(true);
+    });
+
+    it('a pass names a consumer whose name may be a random one', async () => {
+      const test = togetherTest('', { name: 'userSync' });
+      const { notTested } = await searches.search(test, { only: ['killAfterAck'] });
+      expect(notTested.join()).toContain(
+        'a consumer of JOBS (if its name lasts, set durable_name)',
+      );
+    });
+
+    it('settled() waits for a named consumer that is polled, beside a durable', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        const stream = await nats.stream(JOBS);
+        const env = { BOOKS: `${nats.dir}/books` };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await nats.service(['node', 'poller.mjs'], { ...IN_FIXTURES, env });
+        await stream.publish(['a', 'b'].map((body) => ({ subject: 'jobs.a', body })));
+        await nats.settled();
+        expect(readFileSync(`${env.BOOKS}.polled`, 'utf8')).toBe('ab');
+      };
+      await withNats(test, searches.onOneServer());
     });
 
     it('the newer messages are those of its own consumer, beside another consumer and stream', async () => {

@@ -99,10 +99,12 @@ function newerMet(left: Step, on: Injection): number {
   for (const { kind, seq, attempt = 1, handling } of stepsSince(left, on)) {
     if (handling !== undefined) inHand.delete(seq);
     const isLeft = seq === left.seq;
-    if (kind !== 'delivery' || (!isLeft && attempt > 1)) continue;
-    if (!isLeft) count++;
-    const isMet = on.point.dueAtStart === true ? inHand.has(left.seq) : isLeft && inHand.size > 0;
-    if (isMet) return count;
+    if (kind !== 'delivery') continue;
+    const isNewer = !isLeft && attempt === 1;
+    if (isNewer) count++;
+    if (on.point.dueAtStart === true) {
+      if (isNewer && inHand.has(left.seq)) return count;
+    } else if (!isNewer) return isLeft && inHand.size > 0 ? count : 0;
     inHand.add(seq);
   }
   return 0;

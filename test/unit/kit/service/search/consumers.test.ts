@@ -53,8 +53,8 @@ it.each([
   ...['Kx7fQ2mB', 'worker-31040', 'worker-a8k2', 'QbertXyzAbcDEFghijklmn'].map(
     (name) => [name, false] as const,
   ),
-])('in a first trial, the name %s lasts: %s', (name, expected) => {
+])('in each trial, the name %s lasts: %s', (name, expected) => {
   const consumer = { stream: 'IN', name, info: { config: { inactive_threshold: 300e9 } } };
   expect(actsAsDurable(consumer, null)).toBe(expected);
-  expect(actsAsDurable(consumer, new Set([name]))).toBe(true);
+  expect(actsAsDurable(consumer, new Set([name]))).toBe(expected);
 });

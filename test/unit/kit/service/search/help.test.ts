@@ -1,7 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { redeliverEarly } from '../../../../../src/kit/service/search/early-redelivery.js';
 import { Help } from '../../../../../src/kit/service/search/help.js';
 import { Recovery } from '../../../../../src/kit/service/search/recovery.js';
 import { stepsOf, type Handled } from '../../../../support/nats/steps.js';
+
+vi.mock('../../../../../src/kit/service/search/early-redelivery.js');
 
 const LATE = { subject: 'in.a', receivedMs: 3_990, ackedMs: 4_000 };
 
@@ -60,4 +63,34 @@ it('a late redelivery blames the service only if new work waited for it', () => 
   expect(excuseOf([repeated])).toContain('send one more message on in.a');
   expect(excuseOf([repeated, LATE])).toBeNull();
   expect(excuseOf([repeated, { ...LATE, receivedMs: 5_000, ackedMs: 5_010 }])).not.toBeNull();
+});
+
+it.each<[string, [consumer: string, seq: number][], string[]]>([
+  ['nothing', [], ['audit 1']],
+  ['a newer one of another consumer', [['audit', 4]], ['audit 1']],
+  ['a newer one', [['books', 4]], ['audit 1', 'books 3', 'books 1', 'books 2']],
+  [
+    'an old one by itself, and a newer one',
+    [
+      ['books', 1],
+      ['books', 4],
+    ],
+    ['audit 1', 'books 3', 'books 2'],
+  ],
+])('redeliveries are to come amid newer messages, and %s comes', (_, deliveries, expected) => {
+  const point = { fault: 'killBeforeAck', stream: 'IN', consumer: 'books', amidNewer: 1 };
+  const help = new Help({ point, options: {}, recovery: { endedMs: Infinity } } as never);
+  help.begin();
+  const { schedule } = vi.mocked(redeliverEarly).mock.lastCall![1];
+  const asked: string[] = [];
+  for (const [consumer, seq] of [
+    ['audit', 1],
+    ['books', 1],
+    ['books', 2],
+    ['books', 3],
+  ] as const)
+    schedule({ stream: 'IN', consumer, seq }, () => asked.push(`${consumer} ${seq}`));
+  for (const [consumer, seq] of deliveries)
+    help.add({ kind: 'delivery', stream: 'IN', consumer, seq } as never);
+  expect(asked).toEqual(expected);
 });
