@@ -1,19 +1,23 @@
 /** A stream writes a delete marker when `max_age` removes the last message of a subject, and none when that marker expires. */
 import { countsBy, groupBy, maxOf, minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { isQueue } from './config.js';
+import { isQueue, refusingLimits } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Published } from './ledger.js';
 import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS, writesMarkers, type LimitPeriod } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import { mayHaveFilledWithMarkers } from './reach.js';
+import { countBelow, goneAt, type Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
 
 /** A new leader can repeat a marker, so only this many further ones on a subject count. */
 const REPEATS_MIN = 2;
 
-type Stream = Pick<TestedStream, 'ledger' | 'markers' | 'periods' | 'releasedMs' | 'subjectOf'>;
+type Stream = Pick<
+  TestedStream,
+  'ledger' | 'markers' | 'places' | 'periods' | 'releasedMs' | 'subjectOf'
+>;
 
 /**
  * A marker can be gone before anybody reads it, but it has taken a sequence. So for each subject whose only
@@ -23,8 +27,9 @@ export function missingMarkers(
   stream: Stream,
   copies: readonly ReportedCopy[],
   disturbances: Pick<Disturbances, 'mayRepeat'>,
+  sightings: Sightings,
 ): Obstacle[] {
-  const { ledger, markers, releasedMs, subjectOf } = stream;
+  const { ledger, markers, places, releasedMs, subjectOf } = stream;
   const all = stream.periods(Infinity);
   const isEverQueue = all.some(({ facts }) => isQueue(facts.config));
   if (
@@ -35,8 +40,11 @@ export function missingMarkers(
     return [];
   const marked = new Set(Array.from(markers.values(), ({ subject }) => subject));
   const shortestMs = minOf(all.map(ageMsOf));
-  const isDue = ({ sentMs }: Published): boolean => {
-    const untilMs = expiredByMs(sentMs, all);
+  // A stream that refuses the marker keeps the message beyond its time.
+  const mayRefuse = all.some(({ facts }) => refusingLimits(facts.config).size > 0);
+  const isDue = ({ sentMs }: Published, goneMs: number): boolean => {
+    const expiredMs = Math.min(goneMs, mayRefuse ? Infinity : expiredByMs(sentMs, all));
+    const untilMs = expiredMs + EXPIRY_GRACE_MS;
     const fromMs = sentMs + shortestMs - CLOCK_SLACK_MS;
     return (
       all.every((each) => writesMarkers(each) || each.untilMs < fromMs || each.fromMs > untilMs) &&
@@ -45,23 +53,41 @@ export function missingMarkers(
     );
   };
   const counts = countsBy(ledger.messages, subjectOf);
-  const expired = ledger.messages.filter(
-    (each): each is Published & { seq: number } =>
-      each.seq !== null &&
-      counts.get(subjectOf(each)) === 1 &&
-      !marked.has(subjectOf(each)!) &&
-      each.sentMs + shortestMs < Date.now() &&
-      releasedMs(each.seq, each) === Infinity &&
-      isDue(each),
+  const expired = ledger.messages
+    .filter(
+      (each): each is Published & { seq: number } =>
+        each.seq !== null &&
+        counts.get(subjectOf(each)) === 1 &&
+        !marked.has(subjectOf(each)!) &&
+        each.sentMs + shortestMs < Date.now() &&
+        releasedMs(each.seq, each) === Infinity,
+    )
+    .sort((one, other) => one.seq - other.seq);
+  const read = ledger.messages.flatMap((each) => places.seqOf(each) ?? []);
+  const known = [...new Set([...ledger.acknowledged, ...read, ...markers.keys()])].sort(
+    (one, other) => one - other,
   );
+  const seqs = expired.map(({ seq }) => seq);
   return copies.flatMap(({ server, held, before, after, upTo }) => {
-    const gone = expired.filter(({ seq }) => seq <= before.last && !held.has(seq));
-    if (gone.length === 0 || upTo < Infinity) return [];
-    const first = minOf(gone.map(({ seq }) => seq));
-    const taken = [...new Set([...ledger.acknowledged, ...markers.keys()])].filter(
-      (seq) => seq > first && seq <= after.last,
+    const seen = sightings.get(server) ?? [];
+    const [timesMs, goneMs] = [seen.map(({ atMs }) => atMs), goneAt(seqs, seen)];
+    const gone = expired.flatMap((each, at) =>
+      each.seq <= before.last && !held.has(each.seq) && isDue(each, goneMs[at]!)
+        ? { seq: each.seq, byMs: goneMs[at]! + EXPIRY_GRACE_MS }
+        : [],
     );
-    const amount = gone.length - Math.max(0, after.last - first - taken.length);
+    if (gone.length === 0 || upTo < Infinity) return [];
+    const first = gone[0]!.seq;
+    // A replica that is rebuilt goes back.
+    let highest = 0;
+    const reached = seen.map(({ last }) => (highest = Math.max(highest, last)));
+    // A sequence that came long after a message was gone is not its marker.
+    const lacking = gone.map(({ byMs }, at) => {
+      const last = reached[countBelow(timesMs, byMs)] ?? after.last;
+      const taken = countBelow(known, last + 1) - countBelow(known, first + 1);
+      return at + 1 - Math.max(0, last - first - taken);
+    });
+    const amount = maxOf(lacking);
     if (amount <= 0) return [];
     const text = `${server} has emptied ${counted(amount, 'subject')} by max_age without a delete marker`;
     return { symptom: 'lost', amount, parts: ['markers'], text };
@@ -72,7 +98,7 @@ export function missingMarkers(
 function expiredByMs(sentMs: number, periods: readonly LimitPeriod[]): number {
   let byMs = sentMs;
   for (const period of periods)
-    if (period.fromMs <= byMs) byMs = Math.max(byMs, sentMs + ageMsOf(period) + EXPIRY_GRACE_MS);
+    if (period.fromMs <= byMs + EXPIRY_GRACE_MS) byMs = Math.max(byMs, sentMs + ageMsOf(period));
   return byMs;
 }
 

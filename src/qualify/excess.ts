@@ -99,9 +99,11 @@ export function excessIn(
   copies: readonly (Copy & Partial<Pick<ReportedCopy, 'markers' | 'bytes'>>)[],
   rules: Rules,
 ): Obstacle[] {
-  // A stream that refuses messages keeps those that it took under a higher limit.
+  // A stream that refuses messages keeps those that it took under a higher limit, unless that is of each subject.
   const refusing = rules.configs.flatMap(refusingKeys);
-  const removing = REMOVING.filter((key) => !refusing.includes(key));
+  const removing = REMOVING.filter(
+    (key) => key === 'max_msgs_per_subject' || !refusing.includes(key),
+  );
   const isLifted = refusing.length === 0;
   const periods = isLifted ? rules.periods.slice(0, -1) : rules.periods;
   const admitting = refusingKeys(periods.at(-1)?.facts.config ?? {});
@@ -151,13 +153,11 @@ export function excessIn(
             : configsAt(last, periods);
           return excessOf(key, messages, configs);
         });
-    const amounts = [
-      ...removing.map(
-        (key) => [key, excessOf(key, all, rules.configs, [...(markers?.values() ?? [])])] as const,
-      ),
-      ...admitting.map((key) => [key, maxOf(admitted(key))] as const),
-    ];
-    const found = amounts.flatMap(([key, amount]): Obstacle[] => {
+    const found = REMOVING.flatMap((key): Obstacle[] => {
+      const kept = removing.includes(key)
+        ? excessOf(key, all, rules.configs, [...(markers?.values() ?? [])])
+        : 0;
+      const amount = maxOf([kept, ...(admitting.includes(key) ? admitted(key) : [])]);
       if (amount <= 0) return [];
       const text = `${server} holds ${counted(amount, 'message')} beyond its ${key}`;
       return [{ symptom: 'lingering', amount, parts: [key], text }];

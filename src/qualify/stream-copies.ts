@@ -142,7 +142,9 @@ export class StreamCopies {
     // A replica that has not caught up may not know the limits, and is still changing.
     const isCurrent = this.#recovery.replicas.servers !== null;
     const flaws = [
-      ...(input === null ? missingMarkers(this.#stream, copies, disturbances) : []),
+      ...(input === null
+        ? missingMarkers(this.#stream, copies, disturbances, watch.sightings)
+        : []),
       ...(input === null ? endlessMarkers(this.#stream, disturbances.overMs) : []),
       ...(input === null ? falseMarkers(this.#stream, copies) : []),
       ...(input === null ? oversized(ledger.messages, periods) : []),

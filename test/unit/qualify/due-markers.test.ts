@@ -3,6 +3,7 @@ import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { endlessMarkers, falseMarkers, missingMarkers } from '../../../src/qualify/due-markers.js';
 import { Ledger } from '../../../src/qualify/ledger.js';
+import { Places } from '../../../src/qualify/places.js';
 
 type Stream = Parameters<typeof missingMarkers>[0];
 
@@ -15,6 +16,7 @@ function streamOf(subjects: string, config: Json = {}, releasedMs = Infinity): S
   return {
     ledger,
     markers: new Map(),
+    places: new Places({ acknowledged: null, mayForget: () => false }),
     periods: () => [{ facts: factsOfConfig(own), fromMs: 0, untilMs: Infinity }],
     releasedMs: () => releasedMs,
     subjectOf: ({ subject }) => subject,
@@ -52,7 +54,7 @@ it.each<[string, Stream, last: number, hadCrash: boolean, missing: number[]]>([
 ])('an emptied stream has %s', (_, stream, last, hadCrash, missing) => {
   const state = { first: last + 1, last, messages: 0 };
   const copy = { server: 'n1', held: new Map(), upTo: Infinity, before: state, after: state };
-  const found = missingMarkers(stream, [copy], { mayRepeat: () => hadCrash });
+  const found = missingMarkers(stream, [copy], { mayRepeat: () => hadCrash }, new Map());
   expect(found.map(({ amount }) => amount)).toEqual(missing);
 });
 
@@ -92,21 +94,61 @@ it.each<[string, heldBy: number[][], last: number, amounts: number[]]>([
   expect(falseMarkers(stream, copies).map(({ amount }) => amount)).toEqual(amounts);
 });
 
-it.each<[Json, fromMs: number, crashMs: number, number[]]>([
-  [{ subject_delete_marker_ttl: 0 }, 12_000, Infinity, [3]],
-  [{ subject_delete_marker_ttl: 0 }, 10_000, Infinity, []],
-  [{ max_age: 3600e9 }, 12_000, 20_000, [3]],
-  [{ max_age: 3600e9 }, 10_000, 20_000, []],
-])('markers are missing, and the update %j comes at %i ms', (update, fromMs, crashMs, missing) => {
-  const [before, after] = [streamOf('abc'), streamOf('abc', update)];
-  const periods = [
-    { ...before.periods(0)[0]!, untilMs: fromMs + 10 },
-    { ...after.periods(0)[0]!, fromMs },
-  ];
-  const state = { first: 4, last: 3, messages: 0 };
+const CLEARED = { subject_delete_marker_ttl: 0 };
+const FULL = { discard: 'new', max_msgs: 10 };
+
+it.each<[Json, Json, updateMs: number, goneMs: number, crashMs: number, number[]]>([
+  [{}, CLEARED, 12_000, Infinity, Infinity, [3]],
+  [{}, CLEARED, 10_000, Infinity, Infinity, []],
+  [{}, { max_age: 3600e9 }, 12_000, Infinity, 20_000, [3]],
+  [{}, { max_age: 3600e9 }, 10_000, Infinity, 20_000, []],
+  [{ ...CLEARED, max_age: 0 }, {}, 100, 1_500, 20_000, [3]],
+  [{ ...CLEARED, max_age: 0 }, {}, 100, 1_500, 5_000, []],
+  [FULL, { ...FULL, ...CLEARED }, 18_000, 1_500, Infinity, [3]],
+  [FULL, { ...FULL, ...CLEARED }, 18_000, 18_500, Infinity, []],
+])(
+  'no marker is written. %j becomes %j at %d ms, and the messages go at %d ms',
+  (first, second, updateMs, goneMs, crashMs, missing) => {
+    const [before, after] = [streamOf('abc', first), streamOf('abc', second)];
+    const periods = [
+      { ...before.periods(0)[0]!, untilMs: updateMs + 10 },
+      { ...after.periods(0)[0]!, fromMs: updateMs },
+    ];
+    const state = { first: 4, last: 3, messages: 0 };
+    const copy = { server: 'n1', held: new Map(), upTo: Infinity, before: state, after: state };
+    const found = missingMarkers(
+      { ...before, periods: () => periods },
+      [copy],
+      { mayRepeat: (_, untilMs) => crashMs < Infinity && crashMs <= untilMs },
+      new Map([['n1', [goneMs, goneMs + 500].map((atMs) => ({ ...state, atMs }))]]),
+    );
+    expect(found.map(({ amount }) => amount)).toEqual(missing);
+  },
+);
+
+it('the sequence of an unanswered message that was read is no marker', () => {
+  const stream = streamOf('abc');
+  stream.places.note(4, stream.ledger.add('d', 16, 0), 0);
+  const state = { first: 5, last: 4, messages: 0 };
   const copy = { server: 'n1', held: new Map(), upTo: Infinity, before: state, after: state };
-  const found = missingMarkers({ ...before, periods: () => periods }, [copy], {
-    mayRepeat: (_, untilMs) => crashMs <= untilMs,
+  expect(missingMarkers(stream, [copy], { mayRepeat: () => false }, new Map())).toMatchObject([
+    { amount: 3 },
+  ]);
+});
+
+it.each([
+  [5_000, []],
+  [20_000, [3]],
+])('three unknown sequences come at %i ms, for messages that went by 2 s', (cameMs, missing) => {
+  const seen = [1_500, 2_000, 5_000, 13_000, 20_000].map((atMs) => {
+    return { first: atMs < cameMs ? 4 : 7, last: atMs < cameMs ? 3 : 6, messages: 0, atMs };
   });
+  const copy = { server: 'n1', held: new Map(), upTo: Infinity, before: seen[4]!, after: seen[4]! };
+  const found = missingMarkers(
+    streamOf('abc'),
+    [copy],
+    { mayRepeat: () => false },
+    new Map([['n1', seen]]),
+  );
   expect(found.map(({ amount }) => amount)).toEqual(missing);
 });

@@ -353,3 +353,24 @@ it('a full stream must not store a message that it leaves unanswered', () => {
   };
   expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toMatchObject([{ amount: 1 }]);
 });
+
+it('a stream that refuses messages on a full subject still has to apply a lower limit there', () => {
+  const ledger = new Ledger(0);
+  const held = new Map(
+    [1, 2, 3].map((seq) => [
+      seq,
+      Object.assign(ledger.add('a', 16, 0), { seq, acknowledgedMs: 1 }),
+    ]),
+  );
+  const periods = [3, 1].map((limit, at) => {
+    const config = {
+      name: 'S',
+      discard: 'new',
+      discard_new_per_subject: true,
+      max_msgs_per_subject: limit,
+    };
+    return { facts: factsOfConfig(config), fromMs: 10 * at, untilMs: 10 * (at + 1) };
+  });
+  const rules = { ...RULES, configs: [periods[1]!.facts.config], periods, readMs: 20 };
+  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toMatchObject([{ amount: 2 }]);
+});
