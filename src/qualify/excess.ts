@@ -105,9 +105,12 @@ export function excessIn(
     (key) => key === 'max_msgs_per_subject' || !refusing.includes(key),
   );
   const isLifted = refusing.length === 0;
-  const periods = isLifted ? rules.periods.slice(0, -1) : rules.periods;
+  const lastRefusing = rules.periods.findLastIndex(
+    ({ facts }) => refusingKeys(facts.config).length > 0,
+  );
+  const periods = isLifted ? rules.periods.slice(0, lastRefusing + 1) : rules.periods;
   const admitting = refusingKeys(periods.at(-1)?.facts.config ?? {});
-  const liftedMs = isLifted ? (rules.periods.at(-1)?.fromMs ?? 0) : rules.readMs;
+  const liftedMs = isLifted ? (rules.periods[lastRefusing + 1]?.fromMs ?? 0) : rules.readMs;
   const recordBytes = RECORD_BYTES[rules.configs.some(isInMemory) ? 'memory' : 'file'];
   const bounding = refusing.includes('max_bytes')
     ? rules.periods.map(({ facts }) => facts.config)
@@ -188,9 +191,8 @@ export function oversized(
     if (seq === null && wasRead !== true) return false;
     // A leader checks the size before it sets the timestamp.
     const { acknowledgedMs: byMs = Math.max(sentMs, storedMs) + CLOCK_SLACK_MS } = message;
-    return configsIn(periods, sentMs, byMs).every(
-      (each) => sizeAsSent(message) > limitOf(each, 'max_msg_size'),
-    );
+    const limits = configsIn(periods, sentMs, byMs).map((each) => limitOf(each, 'max_msg_size'));
+    return limits.length > 0 && sizeAsSent(message) > maxOf(limits);
   });
   return proven('lingering', 'max_msg_size', large, (_, amount) => {
     return `it has taken ${counted(amount, 'message')} beyond its max_msg_size`;

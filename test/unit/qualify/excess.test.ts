@@ -163,20 +163,25 @@ it.each<[Json, number, string[]]>([
   expect(found.flatMap(({ parts }) => parts)).toEqual(keys);
 });
 
-it.each([1, 2])('a full stream must not take the message of a workload (%i periods)', (count) => {
-  const ledger = new Ledger(0);
-  for (const [at, own] of [{}, { headerBytes: 50 }].entries())
-    Object.assign(ledger.add('a', 16, 0), { seq: at + 1, acknowledgedMs: 1, ...own });
-  const periods = [{ max_msgs: 1, discard: 'new' }, {}].slice(0, count).map((config, at) => {
-    return { facts: factsOfConfig({ name: 'S', ...config }), fromMs: 10 * at, untilMs: 20 };
-  });
-  const held = new Map(ledger.messages.map((each) => [each.seq!, each]));
-  const configs = [periods.at(-1)!.facts.config];
-  const rules = { ...RULES, configs, periods, readMs: 20 };
-  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toMatchObject([
-    { amount: 1, parts: ['max_msgs'] },
-  ]);
-});
+it.each([1, 2, 3])(
+  'a full stream must not take the message of a workload (%i periods)',
+  (count) => {
+    const ledger = new Ledger(0);
+    for (const [at, own] of [{}, { headerBytes: 50 }].entries())
+      Object.assign(ledger.add('a', 16, 0), { seq: at + 1, acknowledgedMs: 1, ...own });
+    const periods = [{ max_msgs: 1, discard: 'new' }, {}, { description: 'a' }]
+      .slice(0, count)
+      .map((config, at) => {
+        return { facts: factsOfConfig({ name: 'S', ...config }), fromMs: 10 * at, untilMs: 20 };
+      });
+    const held = new Map(ledger.messages.map((each) => [each.seq!, each]));
+    const configs = [periods.at(-1)!.facts.config];
+    const rules = { ...RULES, configs, periods, readMs: 20 };
+    expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toMatchObject([
+      { amount: 1, parts: ['max_msgs'] },
+    ]);
+  },
+);
 
 it.each([{ max_msgs: 1 }, { max_msgs_per_subject: 1 }, { max_bytes: 100 }])(
   'delete markers count toward %j',
