@@ -13,8 +13,8 @@ import { feedsCopy, lookAtCopies } from './copies.js';
 import { Heartbeats } from './heartbeats.js';
 import type { Traffic } from './proxy/traffic.js';
 import { Quiet, QUIET_MS } from './quiet.js';
-import { actsAsDurable } from './search/consumers.js';
 import { DEFAULT_ACK_WAIT_MS } from './records.js';
+import { actsAsDurable } from './search/consumers.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
 

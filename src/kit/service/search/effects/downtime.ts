@@ -3,6 +3,8 @@ import { numberOf, objectOf, textOf } from '../../../../base/json.js';
 import { plain } from '../../../../base/one-line.js';
 import { listed } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
+import { API_ERROR } from '../../../../nats/assumptions.js';
+import { unlessApiError } from '../../../../nats/jetstream/requests.js';
 import {
   filtersOf,
   isDurable,
@@ -219,8 +221,12 @@ export function storingWhileDown(
     await untilHeld(on);
     let stored = 0;
     const look = async (): Promise<void> => {
-      const asked = client.requestWithRetries((admin) => admin.consumerInfo(stream!, consumer!));
-      stored = numberOf((await asHarness(asked))['num_pending']);
+      const asked = client.requestWithRetries((admin) =>
+        unlessApiError(admin.consumerInfo(stream!, consumer!), API_ERROR.consumerNotFound),
+      );
+      // One that has expired gets no more.
+      const info = await asHarness(asked);
+      stored = info === null ? Infinity : numberOf(info['num_pending']);
     };
     for (let sent = 0; sent < MESSAGES_MAX && !signal.aborted; sent++) {
       const before = stored;
