@@ -7,7 +7,7 @@ import type { Exchange } from '../outside/exchanges.js';
 import { isAdvisory } from '../proxy/subjects.js';
 import { HTTP, inputsIn, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { QUIET_MS } from '../quiet.js';
-import { actsAsDurable, outlastsItsReader } from './consumers.js';
+import { actsAsDurable, isNearlyDurable } from './consumers.js';
 import { withTermsDownstream } from './downstream.js';
 import { withDuplicates } from './duplicates.js';
 import { expiryMsOf } from './expiry.js';
@@ -65,7 +65,7 @@ export interface Baseline {
     readonly isReplicated: boolean;
     readonly hasConsumer: boolean;
     readonly hasReplicatedConsumer: boolean;
-    /** Whether a service has one that only its name keeps from counting as durable. */
+    /** Whether a service has one that only its name or its expiry keeps from counting as durable. */
     readonly hasDoubtfulDurable?: boolean;
     /** Whether a message can replace earlier ones on its subject, as in a bucket. */
     readonly replaces?: boolean;
@@ -122,8 +122,7 @@ export async function observeBaseline(
       durables: own.filter((each) => actsAsDurable(each, null)).map((each) => each.name),
       hasDoubtfulDurable: own.some(
         (each) =>
-          !actsAsDurable(each, null) &&
-          outlastsItsReader(each) &&
+          isNearlyDurable(each) &&
           instances.some(({ proxies }) => proxies.observer.reads(name, each.name)),
       ),
       isReplicated: isReplicated(info),

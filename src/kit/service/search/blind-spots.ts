@@ -29,13 +29,13 @@ export function streamedResponses({ services }: Baseline): string[] {
     .map(({ name }) => `a fault of ${name} between an HTTP status and the end of its body`);
 }
 
-/** Its name may be a random one, or not. */
+/** Its service may rely on it through a restart. */
 export function doubtfulDurables({ streams }: Baseline): string[] {
   return streams
     .filter(({ hasDoubtfulDurable }) => hasDoubtfulDurable)
     .map(
       ({ name }) =>
-        `messages that wait for a restart at a consumer of ${name} (if its name lasts, set durable_name)`,
+        `messages of ${name} that wait for a restart, and a redelivery amid them (if its consumer is to last, set durable_name)`,
     );
 }
 

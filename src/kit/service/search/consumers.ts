@@ -23,18 +23,27 @@ export function identityOf(name: string, config: Json, earlier: Names): string {
 
 /** Whether it keeps messages for a service that is down: a durable, or one with a name that is used as such. */
 export function actsAsDurable(consumer: ListedConsumer, earlier: Names): boolean {
-  const { name } = consumer;
-  const isNamed =
-    isChosen(name) || name.split(/[_-]/).every((part) => isChosen(part) || NAME_PART.test(part));
-  return isDurable(consumer) || (isNamed && !isNew(name, earlier) && outlastsItsReader(consumer));
+  return isDurable(consumer) || signsOfDurable(consumer, earlier).every(Boolean);
 }
 
-/** Whether a service that knew its name could go on with it after a restart. */
-export function outlastsItsReader(consumer: ListedConsumer): boolean {
-  return (
-    objectOf(consumer.info['config'])['ack_policy'] !== 'none' &&
-    expiryMsOf(consumer) >= KEPT_MS_MIN
-  );
+/** Whether it takes acks, and only its name or only its expiry keeps it from counting as durable. */
+export function isNearlyDurable(consumer: ListedConsumer): boolean {
+  const [takesAcks, isNamed, isKept] = signsOfDurable(consumer, null);
+  return !isDurable(consumer) && takesAcks && isNamed !== isKept;
+}
+
+function signsOfDurable(
+  consumer: ListedConsumer,
+  earlier: Names,
+): [takesAcks: boolean, isNamed: boolean, isKept: boolean] {
+  const { name, info } = consumer;
+  const hasWords =
+    isChosen(name) || name.split(/[_-]/).every((part) => isChosen(part) || NAME_PART.test(part));
+  return [
+    objectOf(info['config'])['ack_policy'] !== 'none',
+    hasWords && !isNew(name, earlier),
+    expiryMsOf(consumer) >= KEPT_MS_MIN,
+  ];
 }
 
 function isNew(name: string, earlier: Names): boolean {

@@ -118,9 +118,7 @@ onServers('the order and the pace of a test', () => {
     it('a pass names a consumer whose name may be a random one', async () => {
       const test = togetherTest('', { name: 'userSync' });
       const { notTested } = await searches.search(test, { only: ['killAfterAck'] });
-      expect(notTested.join()).toContain(
-        'a consumer of JOBS (if its name lasts, set durable_name)',
-      );
+      expect(notTested.join()).toContain('messages of JOBS that wait for a restart');
     });
 
     it('settled() waits for a named consumer that is polled, beside a durable', async () => {

@@ -83,7 +83,8 @@ function withNewer(proof: Proof, { wasFinished }: Outage, on: Injection): Proof 
   const left = leftBy(on);
   const { fault, dueAtStart = false, amidNewer: count = 0 } = on.point;
   const isExact = !dueAtStart && count <= EXACT_MAX;
-  const newer = isExact ? counted(count, 'newer message') : 'newer messages';
+  const many = dueAtStart ? 'newer messages' : `more than ${EXACT_MAX} newer messages`;
+  const newer = isExact ? counted(count, 'newer message') : many;
   const consumer = left?.consumer === undefined ? '' : ` to ${plain(left.consumer)}`;
   const situation = `${nameOf(left)}${consumer} right ${dueAtStart ? 'before' : 'behind'} ${newer} after ${fault}`;
   const met = left !== undefined && wasFinished === true ? newerMet(left, on) : 0;

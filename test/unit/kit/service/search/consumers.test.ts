@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import {
   actsAsDurable,
   identityOf,
+  isNearlyDurable,
   withoutReplaced,
 } from '../../../../../src/kit/service/search/consumers.js';
 
@@ -57,4 +58,14 @@ it.each([
   const consumer = { stream: 'IN', name, info: { config: { inactive_threshold: 300e9 } } };
   expect(actsAsDurable(consumer, null)).toBe(expected);
   expect(actsAsDurable(consumer, new Set([name]))).toBe(expected);
+});
+
+it.each([
+  ['books', 10, true],
+  ['userSync', 300, true],
+  ['books', 300, false],
+  ['Kx7fQ2mB', 5, false],
+])('a pass names the consumer %s, which expires after %i s: %s', (name, seconds, expected) => {
+  const info = { config: { inactive_threshold: seconds * 1e9 } };
+  expect(isNearlyDurable({ stream: 'IN', name, info })).toBe(expected);
 });
