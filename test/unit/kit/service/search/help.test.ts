@@ -1,10 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import { redeliverEarly } from '../../../../../src/kit/service/search/early-redelivery.js';
+import * as early from '../../../../../src/kit/service/search/early-redelivery.js';
 import { Help } from '../../../../../src/kit/service/search/help.js';
 import { Recovery } from '../../../../../src/kit/service/search/recovery.js';
 import { stepsOf, type Handled } from '../../../../support/nats/steps.js';
-
-vi.mock('../../../../../src/kit/service/search/early-redelivery.js');
 
 const LATE = { subject: 'in.a', receivedMs: 3_990, ackedMs: 4_000 };
 
@@ -80,8 +78,9 @@ it.each<[string, [consumer: string, seq: number][], string[]]>([
 ])('redeliveries are to come amid newer messages, and %s comes', (_, deliveries, expected) => {
   const point = { fault: 'killBeforeAck', stream: 'IN', consumer: 'books', amidNewer: 1 };
   const help = new Help({ point, options: {}, recovery: { endedMs: Infinity } } as never);
+  using redeliverEarly = vi.spyOn(early, 'redeliverEarly').mockResolvedValue();
   help.begin();
-  const { schedule } = vi.mocked(redeliverEarly).mock.lastCall![1];
+  const { schedule } = redeliverEarly.mock.lastCall![1];
   const asked: string[] = [];
   for (const [consumer, seq] of [
     ['audit', 1],
