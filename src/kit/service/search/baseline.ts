@@ -66,7 +66,7 @@ export interface Baseline {
     readonly hasConsumer: boolean;
     readonly hasReplicatedConsumer: boolean;
     /** Whether a service has one that only its name or its expiry keeps from counting as durable. */
-    readonly hasDoubtfulDurable?: boolean;
+    readonly hasNearlyDurable?: boolean;
     /** Whether a message can replace earlier ones on its subject, as in a bucket. */
     readonly replaces?: boolean;
     /** Its duplicate window, if a service publishes to it with ids. */
@@ -120,7 +120,7 @@ export async function observeBaseline(
       name,
       subjects,
       durables: own.filter((each) => actsAsDurable(each, null)).map((each) => each.name),
-      hasDoubtfulDurable: own.some(
+      hasNearlyDurable: own.some(
         (each) =>
           isNearlyDurable(each) &&
           instances.some(({ proxies }) => proxies.observer.reads(name, each.name)),

@@ -30,9 +30,9 @@ export function streamedResponses({ services }: Baseline): string[] {
 }
 
 /** Its service may rely on it through a restart. */
-export function doubtfulDurables({ streams }: Baseline): string[] {
+export function nearlyDurables({ streams }: Baseline): string[] {
   return streams
-    .filter(({ hasDoubtfulDurable }) => hasDoubtfulDurable)
+    .filter(({ hasNearlyDurable }) => hasNearlyDurable)
     .map(
       ({ name }) =>
         `messages of ${name} that wait for a restart, and a redelivery amid them (if its consumer is to last, set durable_name)`,
