@@ -4,8 +4,10 @@ import { getOrInsert } from '../../../base/collections.js';
 import { LockstepError, toErrorData } from '../../../base/errors.js';
 import { counted, printable } from '../../../base/text.js';
 import { IntervalSet } from '../../../core/stream/intervals.js';
+import { sourceKey } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
 import { sequencesText } from '../records.js';
+import type { ArmedFault } from './armed-fault.js';
 import type { Circumstances } from './circumstances.js';
 import { FAULTS } from './faults.js';
 import { pointText } from './point-text.js';
@@ -13,6 +15,8 @@ import type { SearchFailure, Trial } from './report.js';
 import type { TrialRun } from './trial.js';
 
 const ERROR_LINES_MAX = 12;
+/** The most newer messages of a point, its redelivery, and a few more. */
+const ORDER_MAX = 30;
 const UNSETTLED =
   'the test had not called nats.settled(): make sure that it waits for its service before a check';
 
@@ -36,13 +40,40 @@ export function failureLines(
     ...message.split('\n', ERROR_LINES_MAX).map((line) => `  | ${line}`),
     ...(mayBeEarly ? [UNSETTLED] : []),
     ...timeline.summary(),
-    ...(nats.armed?.isReached === true ? circumstanceLines(nats.armed.circumstances) : []),
     ...(nats.armed?.isReached === true
-      ? silenceLines(failure, nats.parts.traffic.steps, nats.armed.circumstances)
+      ? [
+          ...circumstanceLines(nats.armed.circumstances),
+          ...orderLines(failure, nats.parts.traffic.steps, nats.armed),
+          ...silenceLines(failure, nats.parts.traffic.steps, nats.armed.circumstances),
+        ]
       : []),
     ...(pin === null ? [] : [`pin it: ${pin}`]),
     ...doubtsAbout(run.trial, failure, wasBesideOthers),
   ].map(printable);
+}
+
+/** Amid newer messages, the order of the deliveries is the fault. */
+function orderLines(
+  { point }: SearchFailure,
+  steps: readonly TimedStep[],
+  { step: struck, circumstances }: Pick<ArmedFault, 'step' | 'circumstances'>,
+): string[] {
+  if (point?.amidNewer === undefined || struck === null) return [];
+  const later = steps.filter(
+    (step) =>
+      step.kind === 'delivery' &&
+      sourceKey(step) === sourceKey(struck) &&
+      step.atMs > circumstances.beganMs,
+  );
+  const order = later
+    .slice(0, ORDER_MAX)
+    .map(({ seq, attempt = 1 }) => `${seq!}${attempt > 1 ? ' again' : ''}`);
+  if (later.length > ORDER_MAX) order.push('…');
+  return order.length === 0
+    ? []
+    : [
+        `after the fault it received from ${struck.stream!}, in this order: seq ${order.join(', ')}`,
+      ];
 }
 
 /** A service that pauses for long after an error looks like one that has dropped its message. */
@@ -110,7 +141,7 @@ function circumstanceLines({
     lastReply === null
       ? []
       : [`before the fault, ${lastReply.service} last replied to ${lastReply.label}`];
-  const early = `${messagesText(earlyDeliveries)} came early, because lockstep asked for that`;
+  const early = `${messagesText(earlyDeliveries)} would have come again after the ack wait, which lockstep cut short`;
   return [
     ...(before.length === 0 ? replied : [`at the fault it had ${before.join(', and had ')}`]),
     ...(acknowledgedLater.length === 0
@@ -120,7 +151,7 @@ function circumstanceLines({
     ...(afterNotice.length === 0
       ? []
       : [`after the lame-duck notice it received ${messagesText(afterNotice)}`]),
-    ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } turns that off`]),
+    ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } keeps it`]),
     ...(remark === null ? [] : [remark]),
   ];
 }

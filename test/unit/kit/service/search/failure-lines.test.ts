@@ -110,3 +110,24 @@ it.each([
   const lines = failureLines(run, { point, pin: null, repeats: 0, failedAgain: 0 }, false);
   expect(lines.join().includes('a longer quiet')).toBe(hasHint);
 });
+
+it.each([
+  [2, ['after the fault it received from S, in this order: seq 2, 3, 1 again']],
+  [undefined, []],
+])('amid %s newer messages, it lists the later deliveries as %j', (amidNewer, expected) => {
+  const delivery = { service: 'api', kind: 'delivery', stream: 'S', consumer: 'own', attempt: 1 };
+  const steps = [
+    { ...delivery, seq: 1, atMs: 0 },
+    { ...delivery, seq: 2, atMs: 2 },
+    { ...delivery, seq: 9, atMs: 3, consumer: 'other' },
+    { ...delivery, seq: 3, atMs: 4 },
+    { ...delivery, seq: 1, atMs: 5, attempt: 2 },
+  ];
+  const circumstances = Object.assign(new Circumstances(), { beganMs: 1 });
+  const parts = { traffic: { redactor: new Traffic().redactor, steps } };
+  const own = { parts, armed: { isReached: true, circumstances, step: steps[0] } };
+  const run = { trial: {}, failure: { ...failure, nats: own } } as never;
+  const point = { fault: 'killBeforeAck', ...(amidNewer && { amidNewer }) } as const;
+  const lines = failureLines(run, { point, pin: null, repeats: 0, failedAgain: 0 }, false);
+  expect(lines.filter((line) => line.includes('in this order'))).toEqual(expected);
+});
