@@ -179,11 +179,11 @@ function messageLines(streams: readonly StreamResult[]): string[] {
     ...(provoked === 0
       ? []
       : [
-          `${grouped(provoked)} of those came from workloads, which provoke conflicts and duplicates`,
+          `${grouped(provoked)} of the ${grouped(unacknowledged)} came from workloads, which provoke conflicts and duplicates`,
         ]),
     `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
       (removed === 0
         ? ''
-        : `, from which limits and clients had removed ${grouped(removed)}; each replica counts`),
+        : `, from which limits and clients had removed ${grouped(removed)}; a message counts once for each replica`),
   ];
 }
