@@ -4,7 +4,13 @@ import { counted, grouped } from '../base/text.js';
 import { isQueue, refusingLimits } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Published } from './ledger.js';
-import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS, writesMarkers, type LimitPeriod } from './limits.js';
+import {
+  appliedFromMs,
+  CLOCK_SLACK_MS,
+  EXPIRY_GRACE_MS,
+  writesMarkers,
+  type LimitPeriod,
+} from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import { mayHaveFilledWithMarkers } from './reach.js';
 import { countBelow, goneAt, type Sightings } from './sightings.js';
@@ -45,9 +51,12 @@ export function missingMarkers(
   const isDue = ({ sentMs }: Published, goneMs: number): boolean => {
     const expiredMs = Math.min(goneMs, mayRefuse ? Infinity : expiredByMs(sentMs, all));
     const untilMs = expiredMs + EXPIRY_GRACE_MS;
-    const fromMs = sentMs + shortestMs - CLOCK_SLACK_MS;
+    const mayRemove = (period: LimitPeriod): boolean => {
+      const removedMs = appliedFromMs(period, sentMs + ageMsOf(period) - CLOCK_SLACK_MS);
+      return removedMs < Infinity && removedMs <= untilMs;
+    };
     return (
-      all.every((each) => writesMarkers(each) || each.untilMs < fromMs || each.fromMs > untilMs) &&
+      all.every((each) => writesMarkers(each) || !mayRemove(each)) &&
       // A server that starts may drop expired messages without a marker.
       !disturbances.mayRepeat(sentMs, untilMs)
     );

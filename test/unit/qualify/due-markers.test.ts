@@ -104,6 +104,9 @@ it.each<[Json, Json, updateMs: number, goneMs: number, crashMs: number, number[]
   [{}, { max_age: 3600e9 }, 10_000, Infinity, 20_000, []],
   [{ ...CLEARED, max_age: 0 }, {}, 100, 1_500, 20_000, [3]],
   [{ ...CLEARED, max_age: 0 }, {}, 100, 1_500, 5_000, []],
+  [{ ...CLEARED, max_age: 0 }, {}, 9_000, 9_500, Infinity, [3]],
+  [{ ...CLEARED, max_age: 3600e9 }, {}, 9_000, 9_500, Infinity, [3]],
+  [{ ...CLEARED, max_age: 9e9 }, {}, 9_000, 9_500, Infinity, []],
   [FULL, { ...FULL, ...CLEARED }, 18_000, 1_500, Infinity, [3]],
   [FULL, { ...FULL, ...CLEARED }, 18_000, 18_500, Infinity, []],
 ])(
