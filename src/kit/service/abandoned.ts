@@ -7,6 +7,7 @@ import { MET, type Look } from '../../testbed/until.js';
 import { auditConsumer } from './acknowledgements.js';
 import type { DrainOptions } from './consumer.js';
 import { sequencesText } from './records.js';
+import { isReliedOn } from './search/consumers.js';
 import type { TestParts } from './test-parts.js';
 
 interface Abandoned extends ListedConsumer {
@@ -56,7 +57,7 @@ async function untouched(
 }
 
 /**
- * Durable ones that were used and deleted, and a service's last one on a stream that has no active
+ * Durable ones, or those that act as such, that were used and deleted, and a service's last one on a stream that has no active
  * consumer, unless the service only looked at the stream.
  */
 async function findAbandoned(
@@ -92,8 +93,11 @@ async function findAbandoned(
       own.findLast(
         ({ isUsed, wantsAcks }) => isUsed && wantsAcks && traffic.answeredStreams.has(stream),
       );
-    return known.filter(
-      (each) => each === last || (each.isUsed && isDurable(each) && !names.includes(each.name)),
-    );
+    const isDeleted = (each: (typeof known)[number]): boolean =>
+      !names.includes(each.name) &&
+      (isDurable(each)
+        ? each.isUsed
+        : each.isUsed && each.isForWork && isReliedOn(each, traffic, true));
+    return known.filter((each) => each === last || isDeleted(each));
   });
 }

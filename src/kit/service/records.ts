@@ -6,6 +6,7 @@ import { getOrInsert, setBounded } from '../../base/collections.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { groupedRange } from '../../base/text.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
+import { timestamp } from './clock.js';
 import type { StreamMessage } from './messages.js';
 import type { ClientProcess } from './proxy/client-process.js';
 import type { AckKind, Delivery } from './proxy/protocol.js';
@@ -96,6 +97,14 @@ interface Creation {
   readonly sinceMs: number;
 }
 
+/** When an instance of a service has created a consumer, pulled from it or received a message of it. */
+export interface Use {
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** That of the last time. */
+  readonly process: Pick<ClientProcess, 'isEnded'>;
+}
+
 /** Who has received a message. */
 export interface Holder {
   readonly connection: { readonly isOpen: boolean };
@@ -132,6 +141,8 @@ export class ConsumerRecord {
   readonly hastened = new IntervalSet();
   /** Null: no proxy saw how the consumer was created. */
   creation: Creation | null = null;
+  /** By instance. */
+  readonly uses = new Map<string, Use>();
   /** Until the client acknowledges or terminates the message. */
   readonly #holders = new Map<number, Holder>();
   readonly #timers = new Map<number, Timer>();
@@ -143,11 +154,25 @@ export class ConsumerRecord {
     return objectOf(this.creation?.info['config']);
   }
 
+  addUse(instance: string, process: Use['process']): void {
+    const lastMs = timestamp();
+    this.uses.set(instance, {
+      firstMs: this.uses.get(instance)?.firstMs ?? lastMs,
+      lastMs,
+      process,
+    });
+  }
+
   addDelivery({ seq, attempt }: Pick<Delivery, 'seq' | 'attempt'>, to: Holder): void {
     this.delivered.add(seq, seq);
     this.refused.remove(seq, seq);
     this.hastened.remove(seq, seq);
     this.#holders.set(seq, to);
+    this.addAttempt({ seq, attempt });
+  }
+
+  /** The server counts a delivery and begins its next wait, also if the delivery is lost. */
+  addAttempt({ seq, attempt }: Pick<Delivery, 'seq' | 'attempt'>): void {
     this.#timers.set(seq, { attempt, delay: null });
   }
 

@@ -14,7 +14,7 @@ import { Heartbeats } from './heartbeats.js';
 import type { Traffic } from './proxy/traffic.js';
 import { Quiet, QUIET_MS } from './quiet.js';
 import { DEFAULT_ACK_WAIT_MS } from './records.js';
-import { actsAsDurable } from './search/consumers.js';
+import { isReliedOn } from './search/consumers.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
 
@@ -114,21 +114,6 @@ async function unreadyService(services: readonly Service[]): Promise<string | nu
   return null;
 }
 
-/** A service may poll it. If that has read a second one of this stream, its names may not last. */
-function isUsedAsDurable(
-  consumer: ListedConsumer,
-  all: readonly ListedConsumer[],
-  { parts, services }: Settling,
-): boolean {
-  const alike = all.filter((each) => each.stream === consumer.stream && !isDurable(each));
-  return (
-    actsAsDurable(consumer, parts.traffic.earlierConsumers) &&
-    services.some(({ proxies: { observer } }) =>
-      alike.every((each) => observer.reads(each.stream, each.name) === (each === consumer)),
-    )
-  );
-}
-
 async function lookAtConsumers(
   test: Settling,
   options: SettleOptions,
@@ -142,7 +127,7 @@ async function lookAtConsumers(
   );
   // A process that has ended leaves its ephemeral consumers behind for a while.
   const required = new Set(
-    all.filter((each) => isDurable(each) || hasReader(each) || isUsedAsDurable(each, all, test)),
+    all.filter((each) => isDurable(each) || hasReader(each) || isReliedOn(each, traffic)),
   );
   for (const { stream, consumer, observer } of subscribed) {
     const ofStream = all.filter((each) => each.stream === stream);

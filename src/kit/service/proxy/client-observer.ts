@@ -74,7 +74,6 @@ export class ClientObserver implements ConnectionObserver {
   readonly #subjects = new Map<string, string | undefined>();
   /** The subscriptions through which it has got work. */
   readonly #used = new Map<string, true>();
-  readonly #consumers = new Map<string, true>();
   /** The requests that it has received, by reply subject. Another client may listen to the same ones. */
   readonly #received = new Map<string, OwnStep>();
   /** By subscription and reply subject. A client may use one for all its requests. */
@@ -146,7 +145,10 @@ export class ClientObserver implements ConnectionObserver {
 
   /** Whether it has ever created this consumer, pulled from it, or received a message of it. */
   reads(stream: string, consumer: string): boolean {
-    return this.#consumers.has(`${stream}.${consumer}`);
+    return this.#traffic
+      .stream(stream)
+      .consumer(consumer)
+      .uses.has(this.#service ?? '');
   }
 
   hasPulled(stream: string, consumer: string): boolean {
@@ -333,9 +335,10 @@ export class ClientObserver implements ConnectionObserver {
     }
     const pulled = pulledConsumer(subject);
     if (pulled !== null) {
-      for (const each of [this.#pulled, this.#consumers]) setBounded(each, pulled, true);
-      this.#process.onPull(pulled);
       const [stream = '', consumer = ''] = pulled.split('.');
+      setBounded(this.#pulled, pulled, true);
+      this.#use(stream, consumer);
+      this.#process.onPull(pulled);
       if (reply !== null) setBounded(this.#feeds, reply, { stream, consumer });
     }
     if (isPoll(subject)) return connection.isOpen;
@@ -409,7 +412,7 @@ export class ClientObserver implements ConnectionObserver {
     const message = messageOf(frame, seq, storedMs);
     // A consumer with `headers_only` delivers the size in place of the body.
     if (message.headers['nats-msg-size'] === undefined) record.add(message, 'stream');
-    setBounded(this.#consumers, `${stream}.${consumer}`, true);
+    this.#use(stream, consumer);
     const own = record.consumer(consumer);
     const content = {
       ...removalIn(frame.headers),
@@ -430,6 +433,7 @@ export class ClientObserver implements ConnectionObserver {
         : this.receive(step, { isOpen });
     if (passes)
       own.addDelivery(delivery, { connection, process: this.#process, sinceMs: Date.now() });
+    else own.addAttempt(delivery);
     return passes;
   }
 
@@ -496,7 +500,12 @@ export class ClientObserver implements ConnectionObserver {
     this.#traffic.stream(stream).addConsumer(name, info, this.#service !== null);
     const to = objectOf(info['config'])['deliver_subject'];
     if (typeof to === 'string') setBounded(this.#feeds, to, { stream, consumer: name });
-    if (this.#service !== null) setBounded(this.#consumers, `${stream}.${name}`, true);
+    this.#use(stream, name);
+  }
+
+  #use(stream: string, consumer: string): void {
+    if (this.#service !== null)
+      this.#traffic.stream(stream).consumer(consumer).addUse(this.#service, this.#process);
   }
 
   /** A message whose end no ack or reply shows. */

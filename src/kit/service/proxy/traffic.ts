@@ -149,6 +149,8 @@ export class Traffic {
   readonly sentAs = new Map<string, number>();
   /** The names of the consumers that delivered in the trial without a fault; null: there was none before. */
   earlierConsumers: ReadonlySet<string> | null = null;
+  /** The tokens with a number that were names of kinds in that trial. */
+  kindNames: ReadonlySet<string> = new Set();
   /** The streams of which a service has tried to answer a message, also in the trial without a fault. */
   readonly answeredStreams = new Set<string>();
   /** The times in which a stream did not take the test's message, which was then sent again. */

@@ -1,5 +1,5 @@
 /** A service that takes messages together can mistake a redelivery among newer ones for one of them, or those for it. */
-import { groupBy, maxOf } from '../../../base/collections.js';
+import { countsBy, groupBy, maxOf } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import type { TimedStep } from '../proxy/traffic.js';
 import { waitsInBatches } from './batches.js';
@@ -7,6 +7,7 @@ import { framesOf } from './extra-points.js';
 import { QUICK_MS, type Point, type PointFinder } from './goal.js';
 import { numbersOf } from './sends.js';
 import { isDurableIn } from './sites.js';
+import type { TrialRun } from './trial.js';
 
 /** Only the first messages of each kind get these points. */
 const NTH_MAX = 25;
@@ -61,6 +62,26 @@ export function amidNewerAtEach(fault: keyof typeof WAYS): PointFinder {
       });
     });
   };
+}
+
+/** The situations that these points made at some messages only. A bug may need one of the others. */
+export function partlyAmidNewer(runs: readonly Pick<TrialRun, 'trial' | 'proof'>[]): string[] {
+  const proofs = runs.flatMap(({ trial, proof }) =>
+    trial.point?.amidNewer === undefined ? [] : (proof ?? []),
+  );
+  const made = countsBy(
+    proofs.flatMap(({ tested = [] }) => tested),
+    (each) => each,
+  );
+  const missed = countsBy(
+    proofs.flatMap(({ notTested }) => notTested),
+    (each) => each,
+  );
+  return [...missed].flatMap(([situation, count]) =>
+    made.has(situation)
+      ? `at ${count} of ${count + made.get(situation)!} points, ${situation}`
+      : [],
+  );
 }
 
 /**

@@ -46,7 +46,7 @@ import { LagMeter } from './lag.js';
 import { Latecomers } from './latecomers.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
-import { isDurableIn } from './sites.js';
+import { isDurableIn, kindNamesOf } from './sites.js';
 import { isForTeam } from './team-points.js';
 import { returnOf, withTeam } from './together.js';
 import { Trigger } from './trigger.js';
@@ -143,11 +143,13 @@ export class ArmedFault {
       gate: this.#gate,
       recovery: this.recovery,
       circumstances: this.circumstances,
+      struck: () => this.step,
       slowestHandlerMs: expected?.slowestHandlerMs ?? null,
     });
     signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
     const steps = expected?.services.flatMap((each) => each.steps);
     traffic.earlierConsumers = steps ? new Set(steps.flatMap((each) => each.consumer ?? [])) : null;
+    if (expected) traffic.kindNames = kindNamesOf(expected);
     for (const { stream, handling } of steps ?? [])
       if (stream !== undefined && handling !== undefined) traffic.answeredStreams.add(stream);
     for (const subject of expected?.heartbeats ?? []) traffic.heartbeats.add(subject);

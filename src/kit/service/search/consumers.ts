@@ -16,9 +16,38 @@ type Names = Traffic['earlierConsumers'];
 
 /** What a consumer has in common with the one that replaces it. */
 export function identityOf(name: string, config: Json, earlier: Names): string {
-  if (config['durable_name'] !== undefined || (isChosen(name) && !isNew(name, earlier)))
-    return name;
-  return filtersOf({ config }).map(withoutIds).join(' ');
+  if (hasLastingName({ stream: '', name, info: { config } }, earlier)) return name;
+  return filtersOf({ config })
+    .map((filter) => withoutIds(filter))
+    .join(' ');
+}
+
+export function hasLastingName(consumer: ListedConsumer, earlier: Names): boolean {
+  const { name } = consumer;
+  return actsAsDurable(consumer, earlier) || (isChosen(name) && !isNew(name, earlier));
+}
+
+/**
+ * Whether a service relies on it as on a durable, though it may only poll. Not so if each instance has gone on to
+ * another name for the same messages, as one does that numbers its consumers.
+ *
+ * @param isGone  whether the servers no longer have it
+ */
+export function isReliedOn(consumer: ListedConsumer, traffic: Traffic, isGone = false): boolean {
+  if (!actsAsDurable(consumer, traffic.earlierConsumers)) return false;
+  const record = traffic.stream(consumer.stream);
+  const filters = filtersOf(consumer.info).join(' ');
+  const alike = record.consumers.filter(({ creation }) => {
+    const other = creation && { stream: consumer.stream, ...creation };
+    return (
+      other !== null && actsAsDurable(other, null) && filtersOf(other.info).join(' ') === filters
+    );
+  });
+  return [...record.consumer(consumer.name).uses].some(
+    ([instance, { lastMs, process }]) =>
+      !(isGone || process.isEnded) ||
+      !alike.some(({ uses }) => (uses.get(instance)?.firstMs ?? 0) > lastMs),
+  );
 }
 
 /** Whether it keeps messages for a service that is down: a durable, or one with a name that is used as such. */

@@ -27,6 +27,7 @@ import {
   unansweredDeliveries,
   unusedSources,
 } from './blind-spots.js';
+import { partlyAmidNewer } from './amid-newer.js';
 import { repairedKinds } from './duplicates.js';
 import { AFTER_NOTICE } from './effects/rolling-restart.js';
 import { exchangesLeftOut } from './exchange-points.js';
@@ -208,6 +209,7 @@ export class Coverage {
       ...shortWindows(this.#baseline),
       ...excusesOf(this.#unproved.filter(isExcused), this.#proved),
       ...this.#situations(),
+      ...partlyAmidNewer(this.#results),
       ...this.#teamsLeftOut(),
       ...this.#withoutNotice(),
       ...this.#withoutLaterWork(),

@@ -35,6 +35,8 @@ interface Helped {
   readonly gate: Gate;
   readonly recovery: Recovery;
   readonly circumstances: Circumstances;
+  /** The step at which the fault came; null: none. */
+  readonly struck: () => Step | null;
   /** Null: not known. */
   readonly slowestHandlerMs: number | null;
 }
@@ -46,8 +48,6 @@ export class Help {
   readonly #backlogged = new Set<string>();
   /** By sequence: the requests for redeliveries that wait for a newer message of the point's consumer. Null: none waits. */
   #deferred: Map<number, () => void> | null;
-  /** The key of that consumer; null: none has waited. */
-  #deferredSource: string | null = null;
   #hasBegun = false;
   #isEarly = false;
 
@@ -114,24 +114,25 @@ export class Help {
 
   /** Call it with each step. */
   add(step: Step): void {
-    if (step.kind !== 'delivery' || sourceKey(step) !== this.#deferredSource) return;
+    if (step.kind !== 'delivery' || !this.#deferred?.size || !this.#isOwn(step)) return;
     // After a short ack wait it has come by itself, and a nak would take it from its handler.
-    if (this.#deferred?.delete(step.seq!) === true) return;
-    const all = [...(this.#deferred ?? [])].sort(([one], [other]) => one - other);
+    if (this.#deferred.delete(step.seq!)) return;
+    const all = [...this.#deferred].sort(([one], [other]) => one - other);
     this.#deferred = null;
     // The point's own message is the newest, and no older one may come before it.
     for (const [, ask] of [...all.slice(-1), ...all.slice(0, -1)]) attempt(ask);
   }
 
   #schedule(message: Pick<Step, 'stream' | 'consumer' | 'seq'>, ask: () => void): void {
-    const { point, recovery } = this.#helped;
-    if (Date.now() > recovery.endedMs + NEWER_WITHIN_MS) this.#deferred = null;
-    const isOwn = (['stream', 'consumer'] as const).every(
-      (key) => (point[key] ?? message[key]) === message[key],
-    );
-    if (this.#deferred === null || !isOwn) return ask();
-    this.#deferredSource = sourceKey(message);
+    if (Date.now() > this.#helped.recovery.endedMs + NEWER_WITHIN_MS) this.#deferred = null;
+    if (this.#deferred === null || !this.#isOwn(message)) return ask();
     this.#deferred.set(message.seq!, ask);
+  }
+
+  /** A point names its consumer only if its own service has several on that stream. */
+  #isOwn(message: Pick<Step, 'stream' | 'consumer'>): boolean {
+    const struck = this.#helped.struck();
+    return struck !== null && sourceKey(struck) === sourceKey(message);
   }
 
   /** A step of a slow source, if each of those had nothing to deliver but what lockstep asked for. */

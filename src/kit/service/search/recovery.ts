@@ -24,6 +24,8 @@ export interface Watched {
   readonly isBeside: (step: Step) => boolean;
   /** Tells the consumers of a stream apart, also across their replacement. */
   readonly consumerOf: (step: Step) => string;
+  /** The subject without its ids. */
+  readonly kindOf: (subject: string) => string;
   readonly isSubscribed: (step: Step) => boolean;
   /** Whether the test or the subject itself says so. */
   readonly isHeartbeat: (output: Source) => boolean;
@@ -163,7 +165,7 @@ export class Recovery {
   /** The mere arrival of a heartbeat, or of what these instances publish themselves, is no work. */
   #isEcho(source: Source, services: readonly string[]): boolean {
     if (source.isOutput || this.#finishing.has(source.key)) return false;
-    const name = withoutIds(source.last.subject);
+    const name = this.#watched.kindOf(source.last.subject);
     const isOwn = (each: Source): boolean =>
       each.isOutput && each.name === name && services.includes(each.service);
     return this.#watched.isHeartbeat(source) || [...this.#sources.values()].some(isOwn);
@@ -245,7 +247,7 @@ export class Recovery {
   #sourceOf(step: TimedStep): Source | null {
     const { service, kind } = step;
     const isOutput = kind === 'publish';
-    const name = sourceNameOf(step);
+    const name = isOutput ? this.#watched.kindOf(step.subject) : sourceNameOf(step);
     const key = [isOutput, step.subscription ?? name, this.#watched.consumerOf(step)].join(' ');
     const id = `${service} ${key}`;
     const limit = isOutput ? SOURCES_MAX / 2 : SOURCES_MAX;

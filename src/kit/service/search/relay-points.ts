@@ -6,7 +6,7 @@ import type { PointFinder } from './goal.js';
 import { isTurnedDown } from './paths.js';
 import { isRead } from './request-points.js';
 import { numbersOf } from './sends.js';
-import { siteText, sitesIn, withoutIds } from './sites.js';
+import { kindNamesOf, siteText, sitesIn, withoutIds } from './sites.js';
 import { clientsIn } from './work-points.js';
 
 /** Each costs a long outage. */
@@ -34,12 +34,14 @@ export function alsoForRelays(find: PointFinder): PointFinder {
  * @param tested  the situations that the trials have made
  */
 export function relaysLeftOut(baseline: Baseline, tested: ReadonlySet<string>): string[] {
+  const kindNames = kindNamesOf(baseline);
   return relaysIn(baseline).flatMap((relay) => {
     const { name } = relay;
     return sitesIn(publishesOf(relay), baseline.streams)
       .filter(({ steps }) => {
         const subjects = [...new Set(steps.map(({ subject }) => subject))];
-        const names = subjects.length === 1 ? subjects : subjects.map(withoutIds);
+        const names =
+          subjects.length === 1 ? subjects : subjects.map((each) => withoutIds(each, kindNames));
         return !names.some((subject) => tested.has(putOffText(subject, name)));
       })
       .map(({ where }) => `new work for ${siteText(where)} while ${name} is disconnected`);
@@ -47,8 +49,8 @@ export function relaysLeftOut(baseline: Baseline, tested: ReadonlySet<string>): 
 }
 
 /** The situations that a relay's first publish after a partition shows. Its subject may have an id. */
-export function putOff({ subject }: Step, relay: string): string[] {
-  return [subject, withoutIds(subject)].map((each) => putOffText(each, relay));
+export function putOff({ subject }: Step, relay: string, kindNames: ReadonlySet<string>): string[] {
+  return [subject, withoutIds(subject, kindNames)].map((each) => putOffText(each, relay));
 }
 
 function putOffText(subject: string, relay: string): string {

@@ -5,7 +5,7 @@
 import { groupBy } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { matches } from '../../../verify/selection.js';
-import { inputsIn, type Step } from '../proxy/traffic.js';
+import { inputsIn, type Step, type Traffic } from '../proxy/traffic.js';
 import type { FaultPoint } from './fault-point.js';
 
 export type Source = Pick<FaultPoint, 'stream' | 'consumer' | 'subject'>;
@@ -202,12 +202,44 @@ export function siteText({ stream, consumer, subject }: Source): string {
   return plain([consumer, subject ?? stream].filter(Boolean).join(': '));
 }
 
-/** `orders.*.paid` for `orders.17.paid`. */
-export function withoutIds(subject: string): string {
-  const tokens = subject.split('.');
-  const words = tokens.map((token) => (isWord(token) ? token : '*'));
+/** The tokens with a number that these services use as names of kinds, such as `s3-upload`. Alone, each looks like an id. */
+export function kindNamesOf({
+  services,
+  streams,
+}: {
+  readonly services: readonly { readonly steps: readonly Step[] }[];
+  readonly streams: readonly KnownStream[];
+}): Set<string> {
+  const sources = services.flatMap(({ steps }) =>
+    sourcesIn([...inputsIn(steps), ...steps.filter(({ kind }) => kind === 'publish')], streams),
+  );
+  const kinds = sources.flatMap(({ steps }) =>
+    kindsOf(steps.map((step) => ({ step, tokens: step.subject.split('.') }))),
+  );
+  const tokens = kinds.flatMap(({ subject }) => subject.split('.'));
+  return new Set(tokens.filter((token) => NUMBERED.test(token)));
+}
+
+/**
+ * `orders.*.paid` for `orders.17.paid`.
+ *
+ * @param names  from `kindNamesOf`
+ */
+export function withoutIds(subject: string, names?: ReadonlySet<string>): string {
+  const isName = (token: string): boolean =>
+    isWord(token) || VERSIONED.test(token) || names?.has(token) === true;
+  const words = subject.split('.').map((token) => (isName(token) ? token : '*'));
   // Wildcards alone would also match the service's other subjects.
   return words.every((word) => word === '*' || word === '>') ? subject : words.join('.');
+}
+
+/** Whether two subjects are of one kind in a trial. */
+export function isAlike(
+  one: string,
+  other: string,
+  { kindNames }: Pick<Traffic, 'kindNames'>,
+): boolean {
+  return withoutIds(one, kindNames) === withoutIds(other, kindNames);
 }
 
 /** Whether a person has chosen the name of a consumer. Clients and servers make up names of random letters. */

@@ -5,6 +5,7 @@ import { identityIn } from './consumers.js';
 import type { FaultPoint } from './fault-point.js';
 import { siblingsOf, type FaultTarget } from './injection.js';
 import type { Watched } from './recovery.js';
+import { withoutIds } from './sites.js';
 
 /** A core message that was sent before `ready` may reach the proxy this much later. */
 const GREETING_LAG_MS = 100;
@@ -50,6 +51,7 @@ export function watchedIn(
       return last.atMs <= readyMs + (isStored ? 0 : GREETING_LAG_MS);
     },
     consumerOf: (step) => identityIn(target.parts.traffic, step),
+    kindOf: (subject) => withoutIds(subject, target.parts.traffic.kindNames),
     isSubscribed: ({ service, consumer }) =>
       consumer === undefined ||
       named(service).proxies.observer.consuming.some((each) => each.consumer === consumer),

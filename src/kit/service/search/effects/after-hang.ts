@@ -3,7 +3,7 @@ import { duration } from '../../../../base/text.js';
 import { messageKey } from '../../proxy/in-hand.js';
 import type { FaultPoint } from '../fault-point.js';
 import type { Injection, Proof } from '../injection.js';
-import { withoutIds } from '../sites.js';
+import { isAlike } from '../sites.js';
 import { withheld } from './dependency.js';
 import { awaitsRepeat, hangMsOf, longHangMs, UNDER_WAY_MS, type Hang } from './hang.js';
 import { placesAmong } from './refused-kill.js';
@@ -78,12 +78,12 @@ function aroundAnswer(hang: Hang, { point, options }: Injection): Further {
  */
 function atConfirmations(
   { confirmed, hungMs }: Hang,
-  { step }: Injection,
+  { step, parts }: Injection,
   placesOf: (count: number) => number[],
 ): Further {
   const early = confirmed.filter(({ afterMs }) => hungMs - afterMs > 2 * UNDER_WAY_MS);
-  const firstAlike = early.findIndex(
-    ({ subject }) => withoutIds(subject) === withoutIds(step!.subject),
+  const firstAlike = early.findIndex(({ subject }) =>
+    isAlike(subject, step!.subject, parts.traffic),
   );
   const places = placesOf(early.length);
   return early.flatMap((_, at) =>

@@ -15,7 +15,7 @@ import {
   type Proof,
 } from '../injection.js';
 import { responseOf } from '../responses.js';
-import { withoutIds } from '../sites.js';
+import { isAlike, withoutIds } from '../sites.js';
 import { cameAgain } from './redelivery.js';
 
 /** Longer than the retries that a client makes by itself. Upstream: nats.go, DefaultPubRetryWait. */
@@ -149,7 +149,7 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   const refusal: Rule = {
     fits: (publish) => {
       if (!fits(publish)) return false;
-      metOthers ||= withoutIds(publish.subject) !== withoutIds(subject);
+      metOthers ||= !isAlike(publish.subject, subject, parts.traffic);
       return true;
     },
     untilMs,
@@ -174,9 +174,9 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
  *
  * @internal
  */
-export function refusedBy({ point, step }: Injection): Rule['fits'] {
+export function refusedBy({ point, step, parts }: Injection): Rule['fits'] {
   if (responseOf(point).isForOne) return repeatsOf(step!.label);
-  const pattern = point.subject ?? withoutIds(step!.subject);
+  const pattern = point.subject ?? withoutIds(step!.subject, parts.traffic.kindNames);
   return ({ subject }) => matches(pattern, subject);
 }
 

@@ -5,19 +5,13 @@ import { listed } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import { API_ERROR } from '../../../../nats/assumptions.js';
 import { unlessApiError } from '../../../../nats/jetstream/requests.js';
-import {
-  filtersOf,
-  isDurable,
-  listConsumers,
-  type ListedConsumer,
-} from '../../../../testbed/client.js';
+import { filtersOf, listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
 import { matches } from '../../../../verify/selection.js';
 import type { Step } from '../../proxy/traffic.js';
 import type { Destination } from '../../test-parts.js';
-import { actsAsDurable } from '../consumers.js';
+import { actsAsDurable, hasLastingName } from '../consumers.js';
 import { isAtRest } from '../fault-point.js';
 import { asHarness, type Injection, type Proof } from '../injection.js';
-import { isChosen } from '../sites.js';
 import { endProcess, stoppedAtWork, type Ending } from './process.js';
 import { metMessages, stopAmidMessages, type Shutdown } from './shutdown.js';
 
@@ -125,7 +119,7 @@ function startOf({ info }: ListedConsumer): string {
 
 function consumerText(consumer: ListedConsumer): string {
   const { stream, name } = consumer;
-  const isNamed = isDurable(consumer) || isChosen(name);
+  const isNamed = hasLastingName(consumer, null);
   return plain(`${isNamed ? `consumer ${name}` : 'an unnamed consumer'} of ${stream}`);
 }
 

@@ -4,8 +4,9 @@
  */
 import { messageKey } from '../../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../../proxy/traffic.js';
+import { identityIn } from '../consumers.js';
 import { siblingsOf, type Injection, type Proof } from '../injection.js';
-import { isChosen, siteText } from '../sites.js';
+import { siteText } from '../sites.js';
 
 /** The unfinished messages of a process, and when it had ended. */
 interface Left {
@@ -40,7 +41,7 @@ export function withReceiver(proof: Proof, { steps, endedMs }: Left, on: Injecti
   const { name, group } = on.service;
   const isSame = on.point.sameInstance === true;
   const where = isSame ? 'the same instance' : 'another instance, before the restart';
-  const situation = `${sourceText(struck)} that a killed ${group} has left, at ${where}`;
+  const situation = `${sourceText(struck, on)} that a killed ${group} has left, at ${where}`;
   const again = arrivalsSince(isSame ? endedMs : on.triggeredMs, on).find(
     (step) => messageKey(step) === messageKey(struck) && (isSame || step.service !== name),
   );
@@ -55,9 +56,11 @@ export function withReceiver(proof: Proof, { steps, endedMs }: Left, on: Injecti
 }
 
 /** Each consumer has its own handler and its own ack wait. */
-function sourceText({ stream, consumer = '' }: Step): string {
+function sourceText(step: Step, { parts }: Injection): string {
+  const { stream, consumer = '' } = step;
   if (stream === undefined) return 'a request';
-  return `a message of ${siteText({ stream, ...(isChosen(consumer) && { consumer }) })}`;
+  const isNamed = identityIn(parts.traffic, step) === consumer;
+  return `a message of ${siteText({ stream, ...(isNamed && { consumer }) })}`;
 }
 
 /** At any instance of the team. */

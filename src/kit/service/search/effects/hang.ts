@@ -7,7 +7,7 @@ import { INPUTS, type Step, type TimedStep } from '../../proxy/traffic.js';
 import type { ArmOptions, FaultPoint } from '../fault-point.js';
 import { isConfirmation, isFinalAnswer } from '../frame-points.js';
 import type { Injection } from '../injection.js';
-import { withoutIds } from '../sites.js';
+import { isAlike } from '../sites.js';
 import { breakExchange, outageMsOf } from './dependency.js';
 import { endProcess, type Ending } from './process.js';
 
@@ -132,11 +132,11 @@ export async function killUnderWay(on: Injection): Promise<Hang> {
 }
 
 /** Whether the process has had another message of the kind that the fault has met. */
-function metAlike({ service, step }: Injection, since: readonly Step[]): boolean {
+function metAlike({ service, step, parts }: Injection, since: readonly Step[]): boolean {
   if (step === null) return false;
   const own = since.filter((each) => each.service === step.service && INPUTS.includes(each.kind));
   return [...own, ...service.proxies.observer.process.inHand.steps].some(
-    (each) => each.label !== step.label && withoutIds(each.subject) === withoutIds(step.subject),
+    (each) => each.label !== step.label && isAlike(each.subject, step.subject, parts.traffic),
   );
 }
 

@@ -117,7 +117,7 @@ export function outlasted(partition: Partition, on: Injection): Proof {
     : 'a request came meanwhile';
   // The others may have queued behind the first.
   const tested = isRelay
-    ? putOff(work[0]!, service.group)
+    ? putOff(work[0]!, service.group, on.parts.traffic.kindNames)
     : work.map((step) => whileCutOff(step, point.hold));
   return { ...proof, text: `${proof.text}, and ${came}`, tested };
 }

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import {
   actsAsDurable,
   identityOf,
   isNearlyDurable,
+  isReliedOn,
   withoutReplaced,
 } from '../../../../../src/kit/service/search/consumers.js';
 
@@ -58,6 +60,7 @@ it.each([
   const consumer = { stream: 'IN', name, info: { config: { inactive_threshold: 300e9 } } };
   expect(actsAsDurable(consumer, null)).toBe(expected);
   expect(actsAsDurable(consumer, new Set([name]))).toBe(expected);
+  expect(identityOf(name, consumer.info.config, new Set([name]))).toBe(expected ? name : '>');
 });
 
 it.each([
@@ -68,4 +71,30 @@ it.each([
 ])('a pass names the consumer %s, which expires after %i s: %s', (name, seconds, expected) => {
   const info = { config: { inactive_threshold: seconds * 1e9 } };
   expect(isNearlyDurable({ stream: 'IN', name, info })).toBe(expected);
+});
+
+it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
+  ['nobody has read', '', false, false, false],
+  ['an ended process has read', 'api:own', true, false, true],
+  ['is read beside another', 'api:own api:other api:own', true, false, true],
+  ['a process has read before another', 'api:own api:other', false, false, true],
+  ['the next process has replaced', 'api:own api:other', true, false, false],
+  ['a process has deleted and replaced', 'api:own api:other', false, true, false],
+  ['is followed by one with another filter', 'api:own api:paid', true, false, true],
+  ['is followed by a look at the stream', 'api:own api:Kx7fQ2mB', true, false, true],
+  ['is followed by that of another service', 'api:own mail:other', true, false, true],
+])('whether a named consumer that %s is relied on', (_, uses, isEnded, isGone, expected) => {
+  const traffic = new Traffic();
+  const infoOf = (name: string) => ({
+    config: { inactive_threshold: 300e9, ...(name === 'paid' && { filter_subject: 'in.paid' }) },
+  });
+  for (const [atMs, use] of uses.split(' ').filter(Boolean).entries()) {
+    const [instance, name] = use.split(':') as [string, string];
+    traffic.stream('IN').addConsumer(name, infoOf(name), true);
+    const known = traffic.stream('IN').consumer(name).uses;
+    const firstMs = known.get(instance)?.firstMs ?? atMs;
+    known.set(instance, { firstMs, lastMs: atMs, process: { isEnded } });
+  }
+  const own = { stream: 'IN', name: 'own', info: infoOf('own') };
+  expect(isReliedOn(own, traffic, isGone)).toBe(expected);
 });

@@ -97,6 +97,15 @@ it('a later delivery has its step of the backoff', () => {
   expect(recordAfter().waitOf(1, config)).toEqual({ cause: 'backoff', ms: 50_000 });
 });
 
+it('a delivery that a partition swallows takes the next step of the backoff', () => {
+  const traffic = trafficAfter();
+  const cut = new Connection(new ClientObserver(traffic, 'worker'), null, () => 0);
+  cut.silence();
+  cut.back.write('MSG jobs 1 $JS.ACK.S.c.3.1.3.0.0 0\r\n\r\n');
+  const config = { ...CONFIG, backoff: [30e9, 50e9, 70e9] };
+  expect(traffic.stream('S').consumer('c').waitOf(1, config).ms).toBe(70_000);
+});
+
 it.each([
   ['nak delay', 39_000, [40_000], null],
   ['nak delay', 45_000, [40_000], expect.stringContaining('outlasts the window')],

@@ -110,6 +110,7 @@ it('a confirmation on a subject with another id is of the same kind', () => {
     point: { fault: 'killBeforeDependencyRequest', hangsFor: '5s', pastAnswer: true },
     options: {},
     step: { subject: 'in.order.1' },
+    parts: { traffic: { kindNames: new Set() } },
     exchange: { dependency: 'db', lost: 'request', bytes: 1 },
   };
   const confirmed = ['in.ping', 'in.order.2'].map((subject) => ({ afterMs: 10, subject }));

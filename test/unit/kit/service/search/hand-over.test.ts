@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import { withReceiver } from '../../../../../src/kit/service/search/effects/hand-over.js';
 import { proved } from '../../../../../src/kit/service/search/injection.js';
 import { stepsOf } from '../../../../support/nats/steps.js';
@@ -22,7 +23,7 @@ it.each([
       step: null,
       point: { sameInstance },
       triggeredMs: 10,
-      parts: { traffic: { steps } },
+      parts: { traffic: Object.assign(new Traffic(), { steps }) },
     };
     const proof = withReceiver(proved('ended'), { steps: [steps[0]!], endedMs: 50 }, on as never);
     expect([proof.text, proof.notTested.length]).toEqual([text, Number(text === 'ended')]);

@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import * as early from '../../../../../src/kit/service/search/early-redelivery.js';
 import { Help } from '../../../../../src/kit/service/search/help.js';
 import { Recovery } from '../../../../../src/kit/service/search/recovery.js';
+import { withoutIds } from '../../../../../src/kit/service/search/sites.js';
 import { stepsOf, type Handled } from '../../../../support/nats/steps.js';
 
 const LATE = { subject: 'in.a', receivedMs: 3_990, ackedMs: 4_000 };
@@ -15,6 +16,7 @@ function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []):
     isSubscribed: () => true,
     isHeartbeat: () => false,
     isGreeting: () => false,
+    kindOf: withoutIds,
   });
   recovery.begin();
   recovery.end(1_000);
@@ -76,8 +78,9 @@ it.each<[string, [consumer: string, seq: number][], string[]]>([
     ['audit 1', 'books 3', 'books 2'],
   ],
 ])('redeliveries are to come amid newer messages, and %s comes', (_, deliveries, expected) => {
-  const point = { fault: 'killBeforeAck', stream: 'IN', consumer: 'books', amidNewer: 1 };
-  const help = new Help({ point, options: {}, recovery: { endedMs: Infinity } } as never);
+  const point = { fault: 'killBeforeAck', stream: 'IN', amidNewer: 1 };
+  const struck = (): object => ({ stream: 'IN', consumer: 'books' });
+  const help = new Help({ point, struck, options: {}, recovery: { endedMs: Infinity } } as never);
   using redeliverEarly = vi.spyOn(early, 'redeliverEarly').mockResolvedValue();
   help.begin();
   const { schedule } = redeliverEarly.mock.lastCall![1];

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
 import { Recovery, type Watched } from '../../../../../src/kit/service/search/recovery.js';
+import { withoutIds } from '../../../../../src/kit/service/search/sites.js';
 import { stepsOf } from '../../../../support/nats/steps.js';
 
 const ENDED_MS = 1_000;
@@ -29,6 +30,7 @@ function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> 
     isSubscribed: () => true,
     isHeartbeat: () => false,
     isGreeting: () => false,
+    kindOf: withoutIds,
     ...rules,
   });
   for (const step of before) recovery.add(step);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Step } from '../../../../../src/kit/service/proxy/traffic.js';
-import { sitesIn } from '../../../../../src/kit/service/search/sites.js';
+import { isAlike, kindNamesOf, sitesIn } from '../../../../../src/kit/service/search/sites.js';
 
 const STREAMS = [{ name: 'IN', subjects: ['in.>'], durables: ['books', 'mail'] }];
 
@@ -59,4 +59,22 @@ it('keeps every subscription apart, but not by its ids', () => {
     subscription: subject,
   }));
   expect(sitesOf(...steps)).toEqual([...subjects.map((subject) => `${subject} 1`), 'job.* 2']);
+});
+
+it.each([
+  'out.paid out.sent',
+  'out.paidV2 out.sentV2',
+  'out.s3-upload.17 out.r2-upload.17 out.s3-upload.18',
+  'out.user1 out.user2 out.user3',
+  'out.17 out.refund out.18',
+])('the points and the proofs see the same kinds in %s', (subjects) => {
+  const steps = subjects
+    .split(' ')
+    .map((subject) => ({ service: 's', kind: 'publish', label: '', subject }) as const);
+  const sites = sitesIn(steps, STREAMS);
+  const kindNames = kindNamesOf({ services: [{ steps }], streams: STREAMS });
+  for (const one of steps)
+    expect(steps.filter((other) => isAlike(one.subject, other.subject, { kindNames }))).toEqual(
+      sites.find((site) => site.steps.includes(one))!.steps,
+    );
 });

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { proved, type Injection } from '../../../../../src/kit/service/search/injection.js';
 import { Recovery } from '../../../../../src/kit/service/search/recovery.js';
+import { withoutIds } from '../../../../../src/kit/service/search/sites.js';
 import { withTeam } from '../../../../../src/kit/service/search/together.js';
 import { stepsOf } from '../../../../support/nats/steps.js';
 
@@ -18,6 +19,7 @@ it.each([
     isSubscribed: () => true,
     isHeartbeat: () => false,
     isGreeting: () => false,
+    kindOf: withoutIds,
   });
   recovery.begin();
   recovery.end(0);
