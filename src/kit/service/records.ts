@@ -128,8 +128,10 @@ export interface Wait {
 /** What decides that wait, besides the consumer's configuration. */
 interface Timer {
   readonly attempt: number;
+  /** When it began. */
+  readonly sinceMs: number;
   /** Null: no nak has asked for a delay. */
-  readonly delay: { readonly ms: number; readonly sinceMs: number } | null;
+  readonly delayMs: number | null;
 }
 
 export class ConsumerRecord {
@@ -148,6 +150,8 @@ export class ConsumerRecord {
   readonly #timers = new Map<number, Timer>();
   /** When the latest acks and terms went on to the server, the oldest first. */
   readonly #finishedMs = new Map<number, number>();
+  /** The deliveries that a proxy has seen. */
+  #attempts = 0;
 
   /** Empty if no proxy saw how the consumer was created. */
   get config(): Json {
@@ -173,7 +177,8 @@ export class ConsumerRecord {
 
   /** The server counts a delivery and begins its next wait, also if the delivery is lost. */
   addAttempt({ seq, attempt }: Pick<Delivery, 'seq' | 'attempt'>): void {
-    this.#timers.set(seq, { attempt, delay: null });
+    this.#attempts++;
+    this.#timers.set(seq, { attempt, sinceMs: Date.now(), delayMs: null });
   }
 
   /** The server begins the ack wait again. */
@@ -216,17 +221,24 @@ export class ConsumerRecord {
    * Upstream: consumer.go, checkPending and processNak.
    *
    * @param config  the consumer's present one
+   * @param deliveries  how many it has made of all messages. A partition can swallow some before a proxy sees them.
    */
-  waitOf(seq: number, config: Json): Wait {
-    const { attempt = 1, delay = null } = this.#timers.get(seq) ?? {};
+  waitOf(seq: number, config: Json, deliveries = 0): Wait {
+    const { attempt = 1, sinceMs = 0, delayMs = null } = this.#timers.get(seq) ?? {};
     const { backoff = [] } = config as { backoff?: number[] };
     const ackWaitMs = numberOf(config['ack_wait']) / 1e6;
-    const stepNs = backoff[Math.min(attempt, backoff.length) - 1];
-    const ms = stepNs === undefined ? ackWaitMs : stepNs / 1e6;
-    const delayedMs = delay === null ? 0 : delay.ms + ms - ackWaitMs;
-    // After the delay the server may have made a delivery that was lost.
-    if (delay !== null && Date.now() < delay.sinceMs + delayedMs)
-      return { cause: 'nak delay', ms: delayedMs };
+    const stepsMs = backoff.slice(Math.min(attempt, backoff.length) - 1).map((ns) => ns / 1e6);
+    const [ownMs = ackWaitMs, ...laterMs] = stepsMs;
+    const firstMs = delayMs === null ? ownMs : delayMs + ownMs - ackWaitMs;
+    let dueMs = sinceMs + firstMs;
+    if (delayMs !== null && Date.now() < dueMs) return { cause: 'nak delay', ms: firstMs };
+    // Once it was due, the server may have made deliveries that were lost. The longest possible step counts.
+    let ms = ownMs;
+    for (const stepMs of laterMs.slice(0, Math.max(0, deliveries - this.#attempts))) {
+      if (Date.now() < dueMs) break;
+      dueMs += stepMs;
+      ms = Math.max(ms, stepMs);
+    }
     return { cause: ms === ackWaitMs ? 'ack wait' : 'backoff', ms };
   }
 
@@ -240,8 +252,7 @@ export class ConsumerRecord {
     const hasReported = said === 'progress' || holder?.hasReported === true;
     if (holder !== undefined) this.#holders.set(seq, { ...holder, said, hasReported });
     const { attempt = 1 } = this.#timers.get(seq) ?? {};
-    const delay = delayMs > 0 ? { ms: delayMs, sinceMs: Date.now() } : null;
-    this.#timers.set(seq, { attempt, delay });
+    this.#timers.set(seq, { attempt, sinceMs: Date.now(), delayMs: delayMs > 0 ? delayMs : null });
   }
 }
 

@@ -125,7 +125,7 @@ export async function redeliverEarly(
         if (record.hastened.has(seq) && !mayRepeat) continue;
         if (record.isFinishedSince(seq, lookedMs - ACK_ARRIVES_WITHIN_MS)) continue;
         if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs, awaitsReports)) continue;
-        const wait = record.waitOf(seq, config);
+        const wait = record.waitOf(seq, config, deliveries);
         // Deliveries in quick succession would use up a limit that the delay makes last.
         const isLimited = numberOf(config['max_deliver']) > 0;
         if (wait.cause === 'nak delay' && isLimited && isAmidFault()) continue;

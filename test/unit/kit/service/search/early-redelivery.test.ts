@@ -97,7 +97,22 @@ it('a later delivery has its step of the backoff', () => {
   expect(recordAfter().waitOf(1, config)).toEqual({ cause: 'backoff', ms: 50_000 });
 });
 
-it('a delivery that a partition swallows takes the next step of the backoff', () => {
+it.each([
+  [1, 200_000, 50_000],
+  [2, 49_000, 50_000],
+  [2, 50_000, 70_000],
+  [2, 200_000, 70_000],
+  [3, 119_000, 70_000],
+  [3, 120_000, 90_000],
+])('of %i deliveries a proxy saw one. After %i ms the wait can be %i ms', (count, afterMs, ms) => {
+  using clock = vi.spyOn(Date, 'now').mockReturnValue(1e12);
+  const record = recordAfter();
+  clock.mockReturnValue(1e12 + afterMs);
+  const config = { ...CONFIG, backoff: [30e9, 50e9, 70e9, 90e9] };
+  expect(record.waitOf(1, config, count).ms).toBe(ms);
+});
+
+it('a delivery to a connection that is closing takes the next step of the backoff', () => {
   const traffic = trafficAfter();
   const cut = new Connection(new ClientObserver(traffic, 'worker'), null, () => 0);
   cut.silence();
