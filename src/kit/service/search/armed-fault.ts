@@ -104,6 +104,8 @@ export class ArmedFault {
   #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
   #seeStep: ((step: TimedStep) => void) | null = null;
+  /** What the services that only publish have yet to send; null: not asked for so far. */
+  #kindsToCome: string[] | null = null;
 
   constructor(
     point: FaultPoint,
@@ -279,14 +281,26 @@ export class ArmedFault {
 
   /** The sources that gave no work after the fault. Before any work, only the trial without a fault says which there are. */
   get idleSources(): string[] {
-    return [...this.recovery.idleSources, ...this.recovery.unseenAmong(this.#stepsToCome)];
+    const { recovery } = this;
+    this.#kindsToCome ??= this.#servicesToCome.flatMap(({ steps, readyMs = 0 }) =>
+      recovery.kindsOfPublisher(steps, readyMs),
+    );
+    const unseen = [
+      ...recovery.unseenAmong(this.#stepsToCome),
+      ...recovery.unpublishedAmong(this.#kindsToCome),
+    ];
+    return [...new Set([...recovery.idleSources, ...unseen])];
   }
 
   /** Of a fault before any work: those of the trial without a fault. */
-  get #stepsToCome(): readonly TimedStep[] {
+  get #servicesToCome(): Expected['services'] {
     const { at, service } = this.#point;
     const known = at === 'ready' ? (this.#expected?.services ?? []) : [];
-    return known.flatMap(({ name, steps }) => (name === (service ?? name) ? steps : []));
+    return known.filter(({ name }) => name === (service ?? name));
+  }
+
+  get #stepsToCome(): readonly TimedStep[] {
+    return this.#servicesToCome.flatMap(({ steps }) => steps);
   }
 
   /** Whether the point's own source is among those. */

@@ -9,6 +9,8 @@ import { INPUTS, inputsIn, type Step, type StepKind, type TimedStep } from '../p
 import { withoutIds } from './sites.js';
 import { tellingOutputs, withoutHeartbeats, type Sign, type Source } from './work-sources.js';
 
+/** A core message that was sent before `ready` may reach the proxy this much later. */
+export const GREETING_LAG_MS = 100;
 const FINISHES: readonly StepKind[] = ['ack', 'term', 'reply'];
 /** For one source. A fault that outlasts these keeps the later half. */
 const SIGNS_MAX = 100_000;
@@ -143,6 +145,22 @@ export class Recovery {
     const seen = new Set([...this.#sources.values()].map(({ name }) => name));
     const names = inputsIn(steps).map(sourceNameOf);
     return [...new Set(names)].filter((name) => !seen.has(name));
+  }
+
+  /** Those of these kinds that no service has published since the fault. */
+  unpublishedAmong(kinds: readonly string[]): string[] {
+    const outputs = [...this.#sources.values()].filter(({ isOutput }) => isOutput);
+    return kinds.filter(
+      (kind) => !outputs.some((each) => each.name === kind && this.#workedMsOf(each) < Infinity),
+    );
+  }
+
+  /** The kinds that a service would have to publish again after these steps of another trial. None, if it has a source. */
+  kindsOfPublisher(steps: readonly TimedStep[], readyMs: number): string[] {
+    if (inputsIn(steps).length > 0) return [];
+    const other = new Recovery({ ...this.#watched, isGreeting: () => false });
+    for (const step of steps) if (step.atMs > readyMs + GREETING_LAG_MS) other.add(step);
+    return other.#telling().flatMap(({ name, varies }) => (varies ? name : []));
   }
 
   /** Whether the consumer of this delivery has given any service a message. */

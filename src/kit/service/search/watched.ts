@@ -4,11 +4,8 @@ import type { Service } from '../service.js';
 import { identityIn } from './consumers.js';
 import type { FaultPoint } from './fault-point.js';
 import { siblingsOf, type FaultTarget } from './injection.js';
-import type { Watched } from './recovery.js';
+import { GREETING_LAG_MS, type Watched } from './recovery.js';
 import { withoutIds } from './sites.js';
-
-/** A core message that was sent before `ready` may reach the proxy this much later. */
-const GREETING_LAG_MS = 100;
 
 /**
  * @param hit  the instance that the fault has met; null: none yet

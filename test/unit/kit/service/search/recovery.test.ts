@@ -184,3 +184,15 @@ it.each<[string, TimedStep[], Partial<Watched>, boolean]>([
   const after = [{ ...step!, kind: 'message' as const, subscription: 'status.>' }];
   expect(watch([...before, ...handled(0, 10)], after, rules).hasWorked(['shop'], 0.5)).toBe(isWork);
 });
+
+it('after a fault before any work, a publisher owes the kinds that it had without a fault', () => {
+  const recovery = watch(published('out.sent', 5), published('out.paid', 1_010, 1_020));
+  const earlier = [
+    ...published('out.hello', 1, 2),
+    ...published('out.paid', 200, 300),
+    ...published('out.sent', 200, 300),
+  ];
+  expect(recovery.idleSources).toEqual([]);
+  expect(recovery.unpublishedAmong(recovery.kindsOfPublisher(earlier, 0))).toEqual(['out.sent']);
+  expect(recovery.kindsOfPublisher([...earlier, ...handled(0, 10)], 0)).toEqual([]);
+});
