@@ -132,35 +132,47 @@ function circumstanceLines({
   earlyDeliveries,
   remark,
 }: Circumstances): string[] {
+  const atFault = [...acknowledged, ...inHand];
+  const isShared = ({ stream, consumer }: Step): boolean =>
+    atFault.some((each) => each.stream === stream && each.consumer !== consumer) &&
+    atFault.some((each) => each.stream === stream && each.consumer === consumer);
+  const textOf = (steps: readonly Step[]): string => messagesText(steps, isShared);
   const before = [
-    ...(acknowledged.length === 0 ? [] : [`acknowledged ${messagesText(acknowledged)}`]),
-    ...(inHand.length === 0 ? [] : [`not finished ${messagesText(inHand)}`]),
+    ...(acknowledged.length === 0 ? [] : [`acknowledged ${textOf(acknowledged)}`]),
+    ...(inHand.length === 0 ? [] : [`not finished ${textOf(inHand)}`]),
   ];
   // A service may publish after its reply, and then has nothing in hand.
   const replied =
     lastReply === null
       ? []
       : [`before the fault, ${lastReply.service} last replied to ${lastReply.label}`];
-  const early = `${messagesText(earlyDeliveries)} would have come again after the ack wait, which lockstep cut short`;
+  const early = `${textOf(earlyDeliveries)} would have come again after the ack wait, which lockstep cut short`;
   return [
     ...(before.length === 0 ? replied : [`at the fault it had ${before.join(', and had ')}`]),
     ...(acknowledgedLater.length === 0
       ? []
-      : [`then it acknowledged ${messagesText(acknowledgedLater)} without another delivery`]),
-    ...(inShutdown.length === 0 ? [] : [`in its shutdown it received ${messagesText(inShutdown)}`]),
+      : [`then it acknowledged ${textOf(acknowledgedLater)} without another delivery`]),
+    ...(inShutdown.length === 0 ? [] : [`in its shutdown it received ${textOf(inShutdown)}`]),
     ...(afterNotice.length === 0
       ? []
-      : [`after the lame-duck notice it received ${messagesText(afterNotice)}`]),
+      : [`after the lame-duck notice it received ${textOf(afterNotice)}`]),
     ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } keeps it`]),
     ...(remark === null ? [] : [remark]),
   ];
 }
 
-/** `seq 1 to 3 of ORDERS and 2 requests`. A single request is named. */
-function messagesText(steps: readonly Step[]): string {
+/**
+ * `seq 1 to 3 of ORDERS and 2 requests`. A single request is named.
+ *
+ * @param isShared  whether the service has another consumer on that stream
+ */
+function messagesText(steps: readonly Step[], isShared: (step: Step) => boolean): string {
   const streams = new Map<string, IntervalSet>();
-  for (const { stream, seq } of steps) {
-    if (stream !== undefined) getOrInsert(streams, stream, () => new IntervalSet()).add(seq!, seq!);
+  for (const step of steps) {
+    const { stream, consumer, seq } = step;
+    if (stream === undefined) continue;
+    const name = isShared(step) ? `${stream} (${consumer!})` : stream;
+    getOrInsert(streams, name, () => new IntervalSet()).add(seq!, seq!);
   }
   const requests = steps.filter(({ stream }) => stream === undefined);
   return [

@@ -131,3 +131,15 @@ it.each([
   const lines = failureLines(run, { point, pin: null, repeats: 0, failedAgain: 0 }, false);
   expect(lines.filter((line) => line.includes('in this order'))).toEqual(expected);
 });
+
+it('keeps two consumers of a stream apart', () => {
+  const stepsOf = (consumer: string): object[] => [{ stream: 'S', consumer, seq: 2 }];
+  const known = { acknowledged: stepsOf('books'), inHand: stepsOf('mail') };
+  const armed = { isReached: true, circumstances: Object.assign(new Circumstances(), known) };
+  const run = { trial: {}, failure: { ...failure, nats: { ...nats, armed } } } as never;
+  expect(
+    failureLines(run, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
+  ).toContain(
+    'at the fault it had acknowledged seq 2 of S (books), and had not finished seq 2 of S (mail)',
+  );
+});
