@@ -3,7 +3,7 @@
  * for a symptom. A busy machine causes some, so a run only names them. One that keeps coming with the new
  * version alone is no chance, and prevents the pass of a comparison.
  */
-import { getOrInsert } from '../base/collections.js';
+import { getOrInsert, groupBy, sumOf } from '../base/collections.js';
 import type { Cell, CellRun } from './cells.js';
 import { PAIRS_AT_ONCE, PAIRS_TO_LEVEL } from './significance.js';
 import { INCIDENTS } from './untested.js';
@@ -22,17 +22,27 @@ export interface SteadyIncident extends Incident {
   readonly seeds: readonly number[];
 }
 
-/** Those in which the new version leads by more than half of the pairs. A run that the old one lacks had none. */
+/**
+ * Those in which the new version leads by more than half of the pairs, or of the seeds, since a failure
+ * repeats its own seed.
+ */
 export function steadyIncidents([old, next]: readonly [Cell, Cell]): SteadyIncident[] {
   const candidates = new Map<string, Incident>();
   for (const [stream, topics] of next.runs.flatMap(({ untested }) => [...untested]))
     for (const topic of topics.filter((each) => INCIDENTS.has(each)))
       getOrInsert(candidates, `${topic} ${stream}`, () => ({ stream, topic }));
   return [...candidates.values()].flatMap((incident) => {
-    const signs = next.runs.map((run, at) => signOf(incident, old.runs[at], run));
-    const seeds = next.runs.flatMap(({ seed }, at) => (signs[at]! > 0 ? seed : []));
-    const lead = seeds.length - signs.filter((sign) => sign < 0).length;
-    return lead >= LEAD_MIN && 2 * lead > signs.length ? { ...incident, seeds } : [];
+    const pairs = next.runs.flatMap((run, at) => {
+      const sign = signOf(incident, old.runs[at], run);
+      return sign === null ? [] : { seed: run.seed, sign };
+    });
+    const leadIn = (own: typeof pairs): number => sumOf(own, ({ sign }) => sign);
+    const bySeed = [...groupBy(pairs, ({ seed }) => seed).values()];
+    const isSteady =
+      2 * leadIn(pairs) > pairs.length ||
+      2 * sumOf(bySeed, (own) => leadIn(own) / own.length) > bySeed.length;
+    const seeds = pairs.flatMap(({ seed, sign }) => (sign > 0 ? seed : []));
+    return leadIn(pairs) >= LEAD_MIN && isSteady ? { ...incident, seeds } : [];
   });
 }
 
@@ -55,13 +65,19 @@ export function hasIncident({ untested }: CellRun, { stream, topic }: Incident):
   return untested.get(stream)?.includes(topic) === true;
 }
 
-/** 1: only the new version had it. A stream that failed may not have come as far as the incident. */
-function signOf(incident: Incident, old: CellRun | undefined, next: CellRun): number {
-  const isFree = (run: CellRun | undefined): boolean =>
-    run === undefined ||
-    (!hasIncident(run, incident) &&
-      run.decided.includes(incident.stream) &&
-      run.findings.every(({ stream }) => stream !== incident.stream));
-  if (hasIncident(next, incident)) return Number(isFree(old));
-  return old !== undefined && hasIncident(old, incident) && isFree(next) ? -1 : 0;
+/**
+ * 1: only the new version had it. An old run that is missing or undecided does not excuse that.
+ * Null: a run without it failed, and may not have come so far.
+ */
+function signOf(incident: Incident, old: CellRun | undefined, next: CellRun): number | null {
+  const { stream } = incident;
+  const isCutShort = (run: CellRun): boolean =>
+    !hasIncident(run, incident) &&
+    (run.decided.includes(stream)
+      ? run.findings.some((each) => each.stream === stream)
+      : run === next || run.findings.length > 0);
+  if (isCutShort(next) || (old !== undefined && isCutShort(old))) return null;
+  return (
+    Number(hasIncident(next, incident)) - Number(old !== undefined && hasIncident(old, incident))
+  );
 }

@@ -430,6 +430,15 @@ describe('an incident', () => {
     expect(runsOf(comparison)).toEqual(runs);
   });
 
+  const failsWithOneSeed: Version = (_, seed) => (seed === 1 ? { stuck: 1 } : {});
+
+  it.each<[string, Setup]>([
+    ['a seed with which the old version fails', { old: failsWithOneSeed, next: drops }],
+    ['undecided runs of the old version', { old: () => 'late', next: drops, runsBoth: false }],
+  ])('is not cleared by %s', async (_, setup) => {
+    expect((await simulate(setup)).rows).toMatchObject([{ result: 'undecided' }]);
+  });
+
   it.each([10, 33, 50, 90])('in %i in 100 runs of both rarely prevents a pass', async (rate) => {
     const version = names(rate, ...INCIDENTS.keys());
     for (const runsBoth of [true, false]) {
