@@ -68,14 +68,14 @@ export function lateExpiries(
   periods: readonly LimitPeriod[],
   { isStruck, isHeld }: Pick<Disturbances, 'isStruck' | 'isHeld'>,
 ): Obstacle[] {
-  // A message with a time to live may outlive `max_age`.
-  if (periods.some(({ facts }) => facts.config['allow_msg_ttl'] === true)) return [];
   const agesMs = (fromMs: number, untilMs: number): number[] =>
     configsIn(periods, fromMs, untilMs).map((each) => limitOf(each, 'max_age') / 1e6);
   return [...sightings].flatMap(([server, folded]): Obstacle[] => {
     const own = unfolded(folded);
     const timesMs = own.map(({ atMs }) => atMs);
     const overdue = ({ first, messages, atMs }: Sighting): number => {
+      // A message with a time to live may outlive `max_age`.
+      if (configsIn(periods, 0, atMs).some((each) => each['allow_msg_ttl'] === true)) return 0;
       // A timer keeps the age with which it was set, until it fires.
       const timed = periods.filter(
         ({ facts, fromMs, untilMs }) =>

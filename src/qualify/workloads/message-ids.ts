@@ -9,7 +9,7 @@ import { counted, duration, grouped } from '../../base/text.js';
 import { API_ERROR } from '../../nats/assumptions.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.js';
 import { isScaled, isSet } from '../config.js';
-import { EXPIRY_GRACE_MS, type LimitPeriod } from '../limits.js';
+import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS, type LimitPeriod } from '../limits.js';
 import type { Published } from '../ledger.js';
 import { EXPECTED_REVISION, type Sent } from '../publisher.js';
 import { proven, type Obstacle } from '../symptoms.js';
@@ -386,10 +386,12 @@ function forgottenMs(
   { facts, fromMs, untilMs, lapses = [] }: LimitPeriod,
   storedMs: number,
 ): number {
-  if (storedMs > untilMs) return Infinity;
+  const windowMs = windowMsOf(facts.config);
+  // A server applies a new window to the ids that it has. Upstream: stream.go, purgeMsgIds.
+  if (storedMs + windowMs - CLOCK_SLACK_MS > untilMs) return Infinity;
   const lapse = lapses.at(-1);
   const returnedMs = lapse !== undefined && lapse.fromMs < storedMs ? lapse.untilMs : 0;
-  return Math.max(fromMs, Math.max(storedMs, returnedMs) + windowMsOf(facts.config));
+  return Math.max(fromMs, Math.max(storedMs, returnedMs) + windowMs);
 }
 
 function storedMsOf({ attempts }: Id): number | undefined {

@@ -66,6 +66,19 @@ it.each([
 });
 
 it.each([
+  [25_000, 1],
+  [5_000, 0],
+])('nothing expires, and an update at %i ms allows a time to live', (setMs, found) => {
+  const sightings = reports((last) => ({ first: 1, last, messages: last }));
+  const config = { name: 'S', max_age: 4e9 };
+  const periods = [
+    { facts: factsOfConfig(config), fromMs: 0, untilMs: setMs },
+    { facts: factsOfConfig({ ...config, allow_msg_ttl: true }), fromMs: setMs, untilMs: Infinity },
+  ];
+  expect(lateExpiries(sightings, periods, new Disturbances())).toHaveLength(found);
+});
+
+it.each([
   [5_000, 1],
   [15_000, 0],
 ])('a full stream stands still, with a max_age from %i ms on', (setMs, found) => {

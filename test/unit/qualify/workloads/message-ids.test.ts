@@ -63,6 +63,8 @@ it('an id is stored again after the shorter default window of the servers', asyn
 it.each([
   ['only a server that is down has', { lapses: [{ fromMs: 0, untilMs: 40_000 }] }, ['duplicated']],
   ['is set later', { fromMs: 35_000 }, ['duplicated']],
+  ['is raised before it ends', { untilMs: 15_000 }, ['duplicated']],
+  ['is raised as it ends', { untilMs: 21_000 }, []],
   ['a server has', {}, []],
 ])('an id is stored again after a short window that %s', async (_, times, symptoms) => {
   const periods = () => [
