@@ -93,11 +93,12 @@ async function findAbandoned(
       own.findLast(
         ({ isUsed, wantsAcks }) => isUsed && wantsAcks && traffic.answeredStreams.has(stream),
       );
-    const isDeleted = (each: (typeof known)[number]): boolean =>
-      !names.includes(each.name) &&
-      (isDurable(each)
-        ? each.isUsed
-        : each.isUsed && each.isForWork && isReliedOn(each, traffic, true));
-    return known.filter((each) => each === last || isDeleted(each));
+    // One that the trial without a fault deleted too was for a single job.
+    const wasKept = (each: ListedConsumer): boolean =>
+      isDurable(each) ||
+      (traffic.earlierDurables.has(each.name) && isReliedOn(each, traffic, true));
+    return known.filter(
+      (each) => each === last || (each.isUsed && !names.includes(each.name) && wasKept(each)),
+    );
   });
 }

@@ -150,6 +150,8 @@ export class ConsumerRecord {
   readonly #timers = new Map<number, Timer>();
   /** When the latest acks and terms went on to the server, the oldest first. */
   readonly #finishedMs = new Map<number, number>();
+  /** No delivery to a service came before this time. */
+  readonly #knownMs = Date.now();
   /** The deliveries that a proxy has seen. */
   #attempts = 0;
 
@@ -224,7 +226,7 @@ export class ConsumerRecord {
    * @param deliveries  how many it has made of all messages. A partition can swallow some before a proxy sees them.
    */
   waitOf(seq: number, config: Json, deliveries = 0): Wait {
-    const { attempt = 1, sinceMs = 0, delayMs = null } = this.#timers.get(seq) ?? {};
+    const { attempt = 1, sinceMs = this.#knownMs, delayMs = null } = this.#timers.get(seq) ?? {};
     const { backoff = [] } = config as { backoff?: number[] };
     const ackWaitMs = numberOf(config['ack_wait']) / 1e6;
     const stepsMs = backoff.slice(Math.min(attempt, backoff.length) - 1).map((ns) => ns / 1e6);

@@ -147,8 +147,10 @@ export class Traffic {
   readonly listEnds = new Set<number>();
   /** By label: the `sentAs` of the steps about a stored message. */
   readonly sentAs = new Map<string, number>();
-  /** The names of the consumers that delivered in the trial without a fault; null: there was none before. */
+  /** The names of the consumers that delivered in the trial without a fault, and those below; null: there was none before. */
   earlierConsumers: ReadonlySet<string> | null = null;
+  /** The names of those that it left, and that are durable or act so. */
+  readonly earlierDurables = new Set<string>();
   /** The tokens with a number that were names of kinds in that trial. */
   kindNames: ReadonlySet<string> = new Set();
   /** The streams of which a service has tried to answer a message, also in the trial without a fault. */

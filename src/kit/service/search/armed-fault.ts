@@ -1,6 +1,7 @@
 /** A fault that is injected once at its point, and then watches the service recover. */
 import { LockstepError, toErrorData } from '../../../base/errors.js';
 import type { Json } from '../../../base/json.js';
+import { plain } from '../../../base/one-line.js';
 import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { nearestOrAll } from '../../../io/usage-errors.js';
@@ -29,6 +30,7 @@ import {
   type SearchFault,
 } from './faults.js';
 import { Gate } from './gate.js';
+import { neglectedSources } from './idle-sources.js';
 import { Help } from './help.js';
 import { inputsBefore } from './holds.js';
 import { IdleWait } from './idle-wait.js';
@@ -46,11 +48,12 @@ import { LagMeter } from './lag.js';
 import { Latecomers } from './latecomers.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
-import { isDurableIn, kindNamesOf } from './sites.js';
+import { isDurableIn, kindNamesOf, withoutIds } from './sites.js';
 import { isForTeam } from './team-points.js';
 import { returnOf, withTeam } from './together.js';
 import { Trigger } from './trigger.js';
 import { watchedIn } from './watched.js';
+import type { Source } from './work-sources.js';
 
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
@@ -104,8 +107,8 @@ export class ArmedFault {
   #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
   #seeStep: ((step: TimedStep) => void) | null = null;
-  /** What the services that only publish have yet to send; null: not asked for so far. */
-  #kindsToCome: string[] | null = null;
+  /** Null: not asked for so far. */
+  #kindsToCome: Source[] | null = null;
 
   constructor(
     point: FaultPoint,
@@ -150,8 +153,13 @@ export class ArmedFault {
     });
     signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
     const steps = expected?.services.flatMap((each) => each.steps);
-    traffic.earlierConsumers = steps ? new Set(steps.flatMap((each) => each.consumer ?? [])) : null;
-    if (expected) traffic.kindNames = kindNamesOf(expected);
+    if (expected !== null) {
+      traffic.kindNames = kindNamesOf(expected);
+      for (const name of expected.streams.flatMap(({ durables }) => durables))
+        traffic.earlierDurables.add(name);
+      const delivering = steps!.flatMap(({ consumer }) => consumer ?? []);
+      traffic.earlierConsumers = new Set([...delivering, ...traffic.earlierDurables]);
+    }
     for (const { stream, handling } of steps ?? [])
       if (stream !== undefined && handling !== undefined) traffic.answeredStreams.add(stream);
     for (const subject of expected?.heartbeats ?? []) traffic.heartbeats.add(subject);
@@ -270,7 +278,18 @@ export class ArmedFault {
     if (this.#error !== null || recoverWithin === undefined) return this.#error;
     const { recoveryMs } = this.recovery;
     if (recoveryMs === null) return undecided(`recoverWithin: no work was seen after ${name}`);
-    if (recoveryMs <= this.#help.limitMs) return null;
+    const { limitMs } = this.#help;
+    if (recoveryMs <= limitMs) {
+      // A test that does not settle may end while such a message is in hand.
+      const hadTime =
+        this.#target.parts.traffic.quietMs !== null || Date.now() > this.recovery.endedMs + limitMs;
+      const [source] = hadTime ? this.neglectedSources : [];
+      return source === undefined
+        ? null
+        : undecided(
+            `recoverWithin: after ${name} it got messages of ${plain(source)}, and finished none`,
+          );
+    }
     const { excuse } = this.#help;
     if (excuse !== null)
       return this.#expected === null ? undecided(`recoverWithin: after ${name}, ${excuse}`) : null;
@@ -282,14 +301,31 @@ export class ArmedFault {
   /** The sources that gave no work after the fault. Before any work, only the trial without a fault says which there are. */
   get idleSources(): string[] {
     const { recovery } = this;
-    this.#kindsToCome ??= this.#servicesToCome.flatMap(({ steps, readyMs = 0 }) =>
-      recovery.kindsOfPublisher(steps, readyMs),
+    const { steps, kindNames } = this.#target.parts.traffic;
+    // A core message may be a notice of the start, and a kind that it has not even tried may be an id.
+    const stopped = this.unpublishedKinds.filter(
+      ({ name, isStored }) =>
+        isStored &&
+        steps.some(
+          ({ kind, subject }) => kind === 'publish' && withoutIds(subject, kindNames) === name,
+        ),
     );
-    const unseen = [
-      ...recovery.unseenAmong(this.#stepsToCome),
-      ...recovery.unpublishedAmong(this.#kindsToCome),
-    ];
+    const unseen = [...recovery.unseenAmong(this.#stepsToCome), ...stopped.map(({ name }) => name)];
     return [...new Set([...recovery.idleSources, ...unseen])];
+  }
+
+  /** After a fault before any work: what the services that only publish have yet to send. */
+  get unpublishedKinds(): Source[] {
+    this.#kindsToCome ??= this.#servicesToCome.flatMap(({ steps, readyMs = 0 }) =>
+      this.recovery.kindsOfPublisher(steps, readyMs),
+    );
+    return this.recovery.unpublishedAmong(this.#kindsToCome);
+  }
+
+  /** The idle sources that had work for the service. */
+  get neglectedSources(): string[] {
+    const earlier = this.#expected?.services.flatMap(({ steps }) => steps) ?? null;
+    return neglectedSources(this.recovery, this.#target.parts.traffic.steps, earlier);
   }
 
   /** Of a fault before any work: those of the trial without a fault. */

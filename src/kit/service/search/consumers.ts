@@ -12,6 +12,9 @@ const NAME_PART = /^(.{0,3}|[A-Za-z][a-z]{5,}[A-Z\d]{0,3})$/;
 /** No service is down for that long. */
 const KEPT_MS_MIN = 30_000;
 
+/** A process that begins to read a second consumer comes back to the first one within this time. */
+const POLL_PAUSE_MS = 5_000;
+
 type Names = Traffic['earlierConsumers'];
 
 /** What a consumer has in common with the one that replaces it. */
@@ -29,7 +32,7 @@ export function hasLastingName(consumer: ListedConsumer, earlier: Names): boolea
 
 /**
  * Whether a service relies on it as on a durable, though it may only poll. Not so if each instance has gone on to
- * another name for the same messages, as one does that numbers its consumers.
+ * another name for the same messages, as one does that numbers its consumers or draws their names.
  *
  * @param isGone  whether the servers no longer have it
  */
@@ -37,17 +40,20 @@ export function isReliedOn(consumer: ListedConsumer, traffic: Traffic, isGone = 
   if (!actsAsDurable(consumer, traffic.earlierConsumers)) return false;
   const record = traffic.stream(consumer.stream);
   const filters = filtersOf(consumer.info).join(' ');
-  const alike = record.consumers.filter(({ creation }) => {
-    const other = creation && { stream: consumer.stream, ...creation };
-    return (
-      other !== null && actsAsDurable(other, null) && filtersOf(other.info).join(' ') === filters
-    );
-  });
-  return [...record.consumer(consumer.name).uses].some(
-    ([instance, { lastMs, process }]) =>
-      !(isGone || process.isEnded) ||
-      !alike.some(({ uses }) => (uses.get(instance)?.firstMs ?? 0) > lastMs),
+  const alike = record.consumers.filter(
+    ({ creation, config }) =>
+      creation !== null &&
+      config['durable_name'] === undefined &&
+      config['ack_policy'] !== 'none' &&
+      filtersOf({ config }).join(' ') === filters,
   );
+  return [...record.consumer(consumer.name).uses].some(([instance, own]) => {
+    const isAlive = !own.process.isEnded;
+    if (isAlive && !isGone && Date.now() < own.lastMs + POLL_PAUSE_MS) return true;
+    // A process can still get deliveries for its last pull when it has begun with the successor.
+    const leftMs = Math.max(own.firstMs, own.lastMs - (isAlive ? POLL_PAUSE_MS : 0));
+    return !alike.some(({ uses }) => (uses.get(instance)?.firstMs ?? 0) > leftMs);
+  });
 }
 
 /** Whether it keeps messages for a service that is down: a durable, or one with a name that is used as such. */

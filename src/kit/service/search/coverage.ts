@@ -37,6 +37,7 @@ import type { FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import { gapsLeftOut } from './gaps.js';
 import { QUICK_MS, type Goal, type Point } from './goal.js';
+import { untimedSources } from './idle-sources.js';
 import type { Miss } from './injection.js';
 import { killGaps, killLags } from './kill-gaps.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
@@ -216,6 +217,7 @@ export class Coverage {
       ...this.#kindsWithoutLaterWork(),
       ...this.#kindsSentTooEarly(),
       ...this.#untimed(),
+      ...untimedSources(this.#results),
       ...this.#substitutes(),
       ...this.#missedPaths(),
       ...this.#extraPointsLeftOut(),

@@ -6,7 +6,7 @@
  */
 import { getOrInsert, groupBy, maxOf, minOf, setBounded } from '../../../base/collections.js';
 import { INPUTS, inputsIn, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
-import { withoutIds } from './sites.js';
+import { withoutIds, WORDS_MAX } from './sites.js';
 import { tellingOutputs, withoutHeartbeats, type Sign, type Source } from './work-sources.js';
 
 /** A core message that was sent before `ready` may reach the proxy this much later. */
@@ -66,19 +66,19 @@ export class Recovery {
   }
 
   add(step: TimedStep): void {
-    const { kind, atMs, handling, isLost, rejection } = step;
-    const isFinish = FINISHES.includes(kind) && handling !== undefined && rejection !== 'busy';
+    const { kind, atMs, handling, isLost } = step;
+    const isEnd = isFinish(step);
     if (!isLost && kind === 'publishAck') return this.#addConfirmation(step);
-    if (isLost || !(isFinish || kind === 'publish' || INPUTS.includes(kind))) return;
+    if (isLost || !(isEnd || kind === 'publish' || INPUTS.includes(kind))) return;
     const source = this.#sourceOf(step);
     if (source === null) return;
     source.varies ||= step.label !== source.last.label;
     source.last = step;
-    if (isFinish) this.#finishing.add(source.key);
+    if (isEnd) this.#finishing.add(source.key);
     else source.count++;
     if (!this.#hasBegun) return;
-    if (!isFinish) this.#keep(source.arrivals, { fromMs: atMs, toMs: atMs });
-    else this.#keep(source.finished, { fromMs: handling.receivedMs, toMs: atMs });
+    if (!isEnd) this.#keep(source.arrivals, { fromMs: atMs, toMs: atMs });
+    else this.#keep(source.finished, { fromMs: handling!.receivedMs, toMs: atMs });
   }
 
   /** The streams and subjects that gave work before the end of the fault, but none later. */
@@ -142,25 +142,33 @@ export class Recovery {
 
   /** The sources of these steps that have given no service a message. */
   unseenAmong(steps: readonly Step[]): string[] {
-    const seen = new Set([...this.#sources.values()].map(({ name }) => name));
-    const names = inputsIn(steps).map(sourceNameOf);
+    const nameOf = ({ stream, subscription, subject }: Step): string =>
+      stream ?? this.#watched.kindOf(subscription ?? subject);
+    const inputs = [...this.#sources.values()].filter(({ isOutput }) => !isOutput);
+    const seen = new Set(inputs.map(({ last }) => nameOf(last)));
+    const names = inputsIn(steps).map(nameOf);
     return [...new Set(names)].filter((name) => !seen.has(name));
   }
 
   /** Those of these kinds that no service has published since the fault. */
-  unpublishedAmong(kinds: readonly string[]): string[] {
+  unpublishedAmong(kinds: readonly Source[]): Source[] {
     const outputs = [...this.#sources.values()].filter(({ isOutput }) => isOutput);
     return kinds.filter(
-      (kind) => !outputs.some((each) => each.name === kind && this.#workedMsOf(each) < Infinity),
+      ({ name }) =>
+        !outputs.some((each) => each.name === name && this.#workedMsOf(each) < Infinity),
     );
   }
 
-  /** The kinds that a service would have to publish again after these steps of another trial. None, if it has a source. */
-  kindsOfPublisher(steps: readonly TimedStep[], readyMs: number): string[] {
+  /**
+   * The kinds that a service would have to publish again after these steps of another trial. None, if it has
+   * a source, or so many that they are ids.
+   */
+  kindsOfPublisher(steps: readonly TimedStep[], readyMs: number): Source[] {
     if (inputsIn(steps).length > 0) return [];
     const other = new Recovery({ ...this.#watched, isGreeting: () => false });
     for (const step of steps) if (step.atMs > readyMs + GREETING_LAG_MS) other.add(step);
-    return other.#telling().flatMap(({ name, varies }) => (varies ? name : []));
+    const names = new Set(Array.from(other.#sources.values(), ({ name }) => name));
+    return names.size > WORDS_MAX ? [] : other.#telling().filter(({ varies }) => varies);
   }
 
   /** Whether the consumer of this delivery has given any service a message. */
@@ -281,6 +289,10 @@ export class Recovery {
 function latestOf(timesMs: readonly number[]): number | null {
   const past = timesMs.filter((ms) => ms !== Infinity);
   return past.length === 0 ? null : maxOf(past);
+}
+
+export function isFinish({ kind, handling, rejection }: Step): boolean {
+  return FINISHES.includes(kind) && handling !== undefined && rejection !== 'busy';
 }
 
 export function sourceNameOf({ stream, subscription, subject }: Step): string {

@@ -40,7 +40,7 @@ const VERSIONED = /^\D{3,}(V|[_-]v)\d$/;
 /** In an object store, the next token identifies one object. */
 const OF_OBJECTS = /^\$O\.[^.]+\.[MC]$/;
 /** More words than this in one place of a subject may be names of things, such as customers. */
-const WORDS_MAX = 12;
+export const WORDS_MAX = 12;
 /** Tests often use single letters as ids. */
 const LETTERS_MAX = 4;
 

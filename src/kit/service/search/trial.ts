@@ -157,7 +157,7 @@ function proofOf(
   { armed, parts }: NatsFixture,
   setup: TrialSetup,
 ): Proof {
-  const { proof, recovery, idleSources, isSourceIdle } = armed!;
+  const { proof, recovery, idleSources, isSourceIdle, neglectedSources, unpublishedKinds } = armed!;
   // An exchange outside the handlers may come after the test's last message, and an idle close just before it.
   // An outage that holds nothing back is at that message.
   const needsWork =
@@ -169,14 +169,17 @@ function proofOf(
     !parts.traffic.isOpaque;
   const { unfinishedSources, workedMs } = recovery;
   if (proof.miss !== null) return proof;
-  // With a point on one source, other trials show the others. Nothing may ever change in a watch.
+  // With a point on one source, the others need not have had a message. Nothing may ever change in a watch.
   const { hits } = FAULTS[point.fault];
   const isOnSource = hits === 'network' || (hits === 'leader' && point.consumer !== undefined);
   const source = isOnSource ? (point.stream ?? point.subject) : undefined;
   const isOfOthers = source !== undefined && point.consumer !== undefined && !isSourceIdle;
-  const idle = (isOfOthers ? [] : idleSources).filter(
+  const idle = idleSources.filter(
     (name) =>
-      name === (source ?? name) && !(holdsAllWork(point) && unfinishedSources.includes(name)),
+      neglectedSources.includes(name) ||
+      (!isOfOthers &&
+        name === (source ?? name) &&
+        !(holdsAllWork(point) && unfinishedSources.includes(name))),
   );
   if (!needsWork || (workedMs !== null && idle.length === 0)) {
     const isTimed = setup.arm.recoverWithin !== undefined;
@@ -185,6 +188,10 @@ function proofOf(
         ? `new messages of ${name} after an outage`
         : `when a message of ${name} is done (no ack)`,
     );
+    for (const name of neglectedSources)
+      unseen.push(`new work on ${name} after ${point.fault} (it got messages, and finished none)`);
+    for (const { name } of unpublishedKinds)
+      unseen.push(`new work on ${name} after ${point.fault}`);
     for (const name of isTimed ? unfinishedSources : [])
       unseen.push(`recoverWithin for the work on ${name} (only its deliveries are timed)`);
     if (isOutsideHandlers(point) && expected.shape === null)

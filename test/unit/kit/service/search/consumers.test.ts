@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import {
   actsAsDurable,
@@ -77,23 +77,32 @@ it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
   ['nobody has read', '', false, false, false],
   ['an ended process has read', 'api:own', true, false, true],
   ['is read beside another', 'api:own api:other api:own', true, false, true],
-  ['a process has read before another', 'api:own api:other', false, false, true],
+  ['a process has just read before another', 'api:own api:other', false, false, true],
+  ['a process has left for another', 'api:own - - - - - api:other', false, false, false],
+  ['got a last delivery after that', 'api:own api:other api:own - - - - -', false, false, false],
+  ['a process polls seldom', 'api:own api:other - - - - - api:own - - - - -', false, false, true],
+  ['the next process has replaced by any name', 'api:own api:cache-4f9k2m', true, false, false],
   ['the next process has replaced', 'api:own api:other', true, false, false],
   ['a process has deleted and replaced', 'api:own api:other', false, true, false],
   ['is followed by one with another filter', 'api:own api:paid', true, false, true],
-  ['is followed by a look at the stream', 'api:own api:Kx7fQ2mB', true, false, true],
+  ['is followed by a look at the stream', 'api:own api:look', true, false, true],
   ['is followed by that of another service', 'api:own mail:other', true, false, true],
 ])('whether a named consumer that %s is relied on', (_, uses, isEnded, isGone, expected) => {
   const traffic = new Traffic();
   const infoOf = (name: string) => ({
-    config: { inactive_threshold: 300e9, ...(name === 'paid' && { filter_subject: 'in.paid' }) },
+    config: {
+      inactive_threshold: 300e9,
+      ...(name === 'paid' && { filter_subject: 'in.paid' }),
+      ...(name === 'look' && { ack_policy: 'none' }),
+    },
   });
-  for (const [atMs, use] of uses.split(' ').filter(Boolean).entries()) {
-    const [instance, name] = use.split(':') as [string, string];
+  using clock = vi.spyOn(Date, 'now');
+  for (const [second, use] of uses.split(' ').entries()) {
+    clock.mockReturnValue(1e12 + 1_000 * second);
+    const [instance = '', name] = use.split(':');
+    if (name === undefined) continue;
     traffic.stream('IN').addConsumer(name, infoOf(name), true);
-    const known = traffic.stream('IN').consumer(name).uses;
-    const firstMs = known.get(instance)?.firstMs ?? atMs;
-    known.set(instance, { firstMs, lastMs: atMs, process: { isEnded } });
+    traffic.stream('IN').consumer(name).addUse(instance, { isEnded });
   }
   const own = { stream: 'IN', name: 'own', info: infoOf('own') };
   expect(isReliedOn(own, traffic, isGone)).toBe(expected);

@@ -112,6 +112,11 @@ it.each([
   expect(record.waitOf(1, config, count).ms).toBe(ms);
 });
 
+it('a message that no proxy saw is no older than its consumer', () => {
+  const config = { ack_wait: 180e9, backoff: [180e9, 3600e9] };
+  expect(recordAfter().waitOf(2, config, 5).ms).toBe(180_000);
+});
+
 it('a delivery to a connection that is closing takes the next step of the backoff', () => {
   const traffic = trafficAfter();
   const cut = new Connection(new ClientObserver(traffic, 'worker'), null, () => 0);

@@ -193,6 +193,21 @@ it('after a fault before any work, a publisher owes the kinds that it had withou
     ...published('out.sent', 200, 300),
   ];
   expect(recovery.idleSources).toEqual([]);
-  expect(recovery.unpublishedAmong(recovery.kindsOfPublisher(earlier, 0))).toEqual(['out.sent']);
+  expect(recovery.unpublishedAmong(recovery.kindsOfPublisher(earlier, 0))).toMatchObject([
+    { name: 'out.sent' },
+  ]);
+  const symbols = Array.from('abcdefghijk', (letter) => published(`out.x${letter}`, 200)).flat();
+  expect(recovery.kindsOfPublisher([...earlier, ...symbols], 0)).toEqual([]);
   expect(recovery.kindsOfPublisher([...earlier, ...handled(0, 10)], 0)).toEqual([]);
+});
+
+it('a subscription does not stand for another whose name has a number too', () => {
+  const [upload, removal] = ['ev.s3-upload', 'ev.s3-delete'].map((subject) => {
+    return { ...published(subject, 1_010)[0]!, kind: 'message', subscription: subject } as const;
+  });
+  const kindOf = (subject: string): string =>
+    withoutIds(subject, new Set(['s3-upload', 's3-delete']));
+  expect(watch([], [removal!], { kindOf }).unseenAmong([upload!, removal!])).toEqual([
+    'ev.s3-upload',
+  ]);
 });
