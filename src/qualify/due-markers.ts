@@ -12,7 +12,7 @@ import {
   type LimitPeriod,
 } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
-import { mayHaveFilledWithMarkers } from './reach.js';
+import { filledWithMarkersMs } from './reach.js';
 import { countBelow, goneAt, type Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
@@ -38,12 +38,8 @@ export function missingMarkers(
   const { ledger, markers, places, releasedMs, subjectOf } = stream;
   const all = stream.periods(Infinity);
   const isEverQueue = all.some(({ facts }) => isQueue(facts.config));
-  if (
-    !all.some(writesMarkers) ||
-    isEverQueue ||
-    mayHaveFilledWithMarkers(all, ledger.messages, subjectOf)
-  )
-    return [];
+  if (!all.some(writesMarkers) || isEverQueue) return [];
+  const filledMs = filledWithMarkersMs(all, ledger.messages, subjectOf);
   const marked = new Set(Array.from(markers.values(), ({ subject }) => subject));
   const shortestMs = minOf(all.map(ageMsOf));
   // A stream that refuses the marker keeps the message beyond its time.
@@ -56,6 +52,7 @@ export function missingMarkers(
       return removedMs < Infinity && removedMs <= untilMs;
     };
     return (
+      (filledMs === Infinity || untilMs < filledMs) &&
       all.every((each) => writesMarkers(each) || !mayRemove(each)) &&
       // A server that starts may drop expired messages without a marker.
       !disturbances.mayRepeat(sentMs, untilMs)

@@ -12,30 +12,34 @@ export function mayHaveAged(periods: readonly LimitPeriod[], sent: readonly Publ
   );
 }
 
-/** By any limit but `max_age`. */
+/** By any limit but `max_age`. What was sent after a limit was replaced does not count toward it. */
 export function mayHaveOverflowed(
   periods: readonly LimitPeriod[],
   sent: readonly Published[],
   subjectOf: (message: Published) => string | null,
 ): boolean {
-  if (!periods.some(({ facts }) => facts.maxPerSubject > 0 || discardsOld(facts))) return false;
-  const counts = countsBy(sent, subjectOf);
-  const bytes = sumOf(sent, (each) => bytesOf(each, subjectOf(each)) + RECORD_BYTES_MAX);
   const exceeds = (used: number, limit: number): boolean => limit > 0 && used > limit;
-  return periods.some(
-    ({ facts }) =>
-      exceeds(maxOf(counts.values()), facts.maxPerSubject) ||
+  return periods.some(({ facts, untilMs }) => {
+    if (facts.maxPerSubject <= 0 && !discardsOld(facts)) return false;
+    const met = sent.filter(({ sentMs }) => sentMs - CLOCK_SLACK_MS <= untilMs);
+    const bytes = sumOf(met, (each) => bytesOf(each, subjectOf(each)) + RECORD_BYTES_MAX);
+    return (
+      exceeds(maxOf(countsBy(met, subjectOf).values()), facts.maxPerSubject) ||
       (discardsOld(facts) &&
-        (exceeds(sent.length, facts.maxMessages) || exceeds(bytes, facts.maxBytes))),
-  );
+        (exceeds(met.length, facts.maxMessages) || exceeds(bytes, facts.maxBytes)))
+    );
+  });
 }
 
-/** By `max_msgs` or `max_bytes`, if each message also leaves a delete marker. */
-export function mayHaveFilledWithMarkers(
+/** From when on `max_msgs` or `max_bytes` can have acted, if each message also leaves a delete marker. Infinite: never. */
+export function filledWithMarkersMs(
   periods: readonly LimitPeriod[],
   sent: readonly Published[],
   subjectOf: (message: Published) => string | null,
-): boolean {
-  const whole = periods.map((each) => ({ ...each, facts: { ...each.facts, maxPerSubject: 0 } }));
-  return mayHaveOverflowed(whole, [...sent, ...sent], subjectOf);
+): number {
+  const filled = periods.filter((each) => {
+    const whole = { ...each, facts: { ...each.facts, maxPerSubject: 0 } };
+    return mayHaveOverflowed([whole], [...sent, ...sent], subjectOf);
+  });
+  return minOf(filled.map(({ fromMs }) => fromMs));
 }

@@ -329,7 +329,7 @@ export class TestedStream {
 
   /** Whether one of its own limits can have removed a message so far. */
   get mayHaveReachedLimits(): boolean {
-    return this.mayHaveAged || mayHaveOverflowed(this.periods(0), this.sent, this.subjectOf);
+    return this.mayHaveAged || mayHaveOverflowed(this.periods(Infinity), this.sent, this.subjectOf);
   }
 
   get mayHaveAged(): boolean {

@@ -5,7 +5,7 @@
 import { groupBy, minOf } from '../../base/collections.js';
 import { isQueue, limitOf, originsOf } from '../config.js';
 import { CLOCK_SLACK_MS, markerLivesMs } from '../limits.js';
-import { mayHaveFilledWithMarkers } from '../reach.js';
+import { filledWithMarkersMs } from '../reach.js';
 import { windowOf } from '../sightings.js';
 import type { Jump } from './passes.js';
 import type { Context, Seen } from './workload.js';
@@ -25,7 +25,7 @@ export function skippedMarkers(
   if (markers.size === 0) return [];
   const mayDropAny =
     configs().some((each) => isQueue(each) || originsOf(each).length > 0) ||
-    mayHaveFilledWithMarkers(periods(), ledger.messages, subjectOf);
+    filledWithMarkersMs(periods(), ledger.messages, subjectOf) < Infinity;
   if (mayDropAny) return [];
   const agesMs = configs().map((each) => limitOf(each, 'max_age') / 1e6);
   const lifeMs = minOf([...agesMs, ...markerLivesMs(periods(), null)]);

@@ -107,6 +107,8 @@ it.each<[Json, Json, updateMs: number, goneMs: number, crashMs: number, number[]
   [{ ...CLEARED, max_age: 0 }, {}, 9_000, 9_500, Infinity, [3]],
   [{ ...CLEARED, max_age: 3600e9 }, {}, 9_000, 9_500, Infinity, [3]],
   [{ ...CLEARED, max_age: 9e9 }, {}, 9_000, 9_500, Infinity, []],
+  [{}, { max_msgs: 1 }, 14_000, 1_500, Infinity, [3]],
+  [{}, { max_msgs: 1 }, 5_000, 1_500, Infinity, []],
   [FULL, { ...FULL, ...CLEARED }, 18_000, 1_500, Infinity, [3]],
   [FULL, { ...FULL, ...CLEARED }, 18_000, 18_500, Infinity, []],
 ])(

@@ -24,3 +24,11 @@ it.each<[Json, boolean]>([
   const hasOverflowed = mayHaveOverflowed(periods, SENT, ({ subject }) => subject);
   expect(mayHaveAged(periods, SENT) || hasOverflowed).toBe(can);
 });
+
+it.each([
+  [3_500, false],
+  [4_000, true],
+])('a limit of four messages that ends at %i ms can have removed one: %s', (untilMs, can) => {
+  const periods = [{ facts: factsOfConfig({ name: 'S', max_msgs: 4 }), fromMs: 0, untilMs }];
+  expect(mayHaveOverflowed(periods, SENT, ({ subject }) => subject)).toBe(can);
+});
