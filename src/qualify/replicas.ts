@@ -11,11 +11,11 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import { Arrivals } from './arrivals.js';
-import { isQueue, limitOf, replicasOf } from './config.js';
+import { isQueue, isSet, limitOf, replicasOf } from './config.js';
 import { flawOfEmptied } from './emptied.js';
 import type { Published } from './ledger.js';
 import { Leftovers, together, type ReadCopy } from './leftovers.js';
-import { EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
+import { EXPIRY_GRACE_MS } from './limits.js';
 import { Room } from './room.js';
 import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
@@ -128,7 +128,10 @@ export class Replicas {
   async expire(): Promise<Obstacle | null> {
     const { name, origin, ledger, revisions, markers, workloads } = this.#stream;
     const ageMs = maxOf(revisions.possible.map((each) => limitOf(each, 'max_age') / 1e6));
-    const hasMarkers = this.#stream.periods(0).some(writesMarkers) || markers.size > 0;
+    const hasMarkers =
+      revisions.possible.some((each) => isSet(each['subject_delete_marker_ttl'])) ||
+      this.#stream.mayHaveMarkedByAge ||
+      markers.size > 0;
     if (ageMs > AWAITED_AGE_MS || hasMarkers || workloads.has('timeToLive')) return null;
     const end = origin === null ? maxOf(ledger.acknowledged) : 0;
     const attempt = (): Promise<Obstacle | null> => {

@@ -42,7 +42,6 @@ import {
   type Published,
 } from './ledger.js';
 import {
-  CLOCK_SLACK_MS,
   EXPIRY_GRACE_MS,
   markerLivesMs,
   removesMessages,
@@ -237,14 +236,16 @@ export class TestedStream {
   /** Whether one can have been written by now. That takes a message which has expired. */
   get mayHoldMarkers(): boolean {
     if (!this.hasMarkers) return false;
-    const all = [this, ...this.origins];
-    const agesMs = all.flatMap((each) =>
-      each.periods(0).map(({ facts }) => facts.maxAgeMs || Infinity),
+    const hasTtl = ({ headers }: Published): boolean => headers?.[TTL_HEADER] !== undefined;
+    return [this, ...this.origins].some(
+      (each) =>
+        each.markers.size > 0 || each.mayHaveMarkedByAge || each.ledger.messages.some(hasTtl),
     );
-    const dueMs = Date.now() + CLOCK_SLACK_MS - minOf(agesMs);
-    const mayExpire = ({ sentMs, headers }: Published): boolean =>
-      sentMs <= dueMs || headers?.[TTL_HEADER] !== undefined;
-    return all.some(({ markers, ledger }) => markers.size > 0 || ledger.messages.some(mayExpire));
+  }
+
+  /** Whether its own `max_age` can have removed a message while it wrote markers. */
+  get mayHaveMarkedByAge(): boolean {
+    return mayHaveAged(this.periods(Date.now()).filter(writesMarkers), this.sent);
   }
 
   /** For a mirror: the sequences of its origin's markers that its filter excludes. */
@@ -518,7 +519,7 @@ export class TestedStream {
     if (key === undefined) return;
     const advice = consumer === undefined ? adviceOn({ [key]: sent[key] }) : null;
     const remedy = advice ?? 'correct it or leave it out';
-    throw this.#usageError(`does not know the key "${plain(key)}" of`, `; ${remedy}`, consumer);
+    throw this.#usageError(`ignores the key "${plain(key)}" of`, `; ${remedy}`, consumer);
   }
 
   #refusal(error: unknown, consumer?: TestedConsumer): LockstepError {

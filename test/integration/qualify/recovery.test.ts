@@ -6,7 +6,7 @@ import type { Json } from '../../../src/base/json.js';
 import type { StoredMessage } from '../../../src/core/stream/types.js';
 import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
 import { Arrivals } from '../../../src/qualify/arrivals.js';
-import { changedKeys } from '../../../src/qualify/config.js';
+import { changedKeys, factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { beyondLedger } from '../../../src/qualify/last-look.js';
 import { MARKER_HEADER, type Published } from '../../../src/qualify/ledger.js';
@@ -1386,6 +1386,26 @@ it.each([
   const { stream } = await afterFaults({ subject_delete_marker_ttl: 1e9, max_age: ns });
   stream.ledger.add('S', 16, Date.now() - 2_000);
   expect(stream.mayHoldMarkers).toBe(may);
+});
+
+it.each([
+  [{ max_age: 3_600e9 }, 1_000, false],
+  [{ subject_delete_marker_ttl: 0 }, 1_000, false],
+  [{ max_age: 3_600e9 }, 8_000, true],
+])('a max_age of 8 s with markers meets %j after %i ms', async (changes, afterMs, may) => {
+  const config = { name: 'S', subject_delete_marker_ttl: 1e9, max_age: 8e9 };
+  const { stream } = await afterFaults(config);
+  const fromMs = Date.now() - 60_000;
+  stream.ledger.add('S', 16, fromMs);
+  vi.spyOn(stream, 'periods').mockReturnValue([
+    { facts: factsOfConfig(config), fromMs, untilMs: fromMs + afterMs },
+    {
+      facts: factsOfConfig({ ...config, ...changes }),
+      fromMs: fromMs + afterMs,
+      untilMs: Date.now(),
+    },
+  ]);
+  expect([stream.mayHoldMarkers, stream.mayHaveMarkedByAge]).toEqual([may, may]);
 });
 
 it.each([
