@@ -2,6 +2,7 @@
 import { objectOf, textOf, type Json } from '../../../base/json.js';
 import { filtersOf, isDurable, type ListedConsumer } from '../../../testbed/client.js';
 import type { Step, Traffic } from '../proxy/traffic.js';
+import type { ConsumerRecord } from '../records.js';
 import { expiryMsOf } from './expiry.js';
 import { isChosen, withoutIds } from './sites.js';
 
@@ -48,11 +49,13 @@ export function isReliedOn(consumer: ListedConsumer, traffic: Traffic, isGone = 
       filtersOf({ config }).join(' ') === filters,
   );
   return [...record.consumer(consumer.name).uses].some(([instance, own]) => {
-    const isAlive = !own.process.isEnded;
-    if (isAlive && !isGone && Date.now() < own.lastMs + POLL_PAUSE_MS) return true;
-    // A process can still get deliveries for its last pull when it has begun with the successor.
-    const leftMs = Math.max(own.firstMs, own.lastMs - (isAlive ? POLL_PAUSE_MS : 0));
-    return !alike.some(({ uses }) => (uses.get(instance)?.firstMs ?? 0) > leftMs);
+    const mayPoll = !isGone && !own.process.isEnded && Date.now() < own.lastMs + POLL_PAUSE_MS;
+    const isSuccessor = ({ creation, uses }: ConsumerRecord): boolean => {
+      // A last pull can cross the creation of one that only a fault has brought. Otherwise it shows that both are read.
+      const isOfFault = traffic.earlierConsumers?.has(creation!.name) === false;
+      return (uses.get(instance)?.firstMs ?? 0) > (isOfFault ? own.firstMs : own.lastMs);
+    };
+    return mayPoll || !alike.some(isSuccessor);
   });
 }
 

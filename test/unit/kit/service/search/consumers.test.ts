@@ -79,7 +79,8 @@ it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
   ['is read beside another', 'api:own api:other api:own', true, false, true],
   ['a process has just read before another', 'api:own api:other', false, false, true],
   ['a process has left for another', 'api:own - - - - - api:other', false, false, false],
-  ['got a last delivery after that', 'api:own api:other api:own - - - - -', false, false, false],
+  ['rests beside another', 'api:own api:other api:own - - - - -', false, false, true],
+  ['got a last pull beside a new name', 'api:own api:own-2 api:own - - - - -', false, false, false],
   ['a process polls seldom', 'api:own api:other - - - - - api:own - - - - -', false, false, true],
   ['the next process has replaced by any name', 'api:own api:cache-4f9k2m', true, false, false],
   ['the next process has replaced', 'api:own api:other', true, false, false],
@@ -88,7 +89,7 @@ it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
   ['is followed by a look at the stream', 'api:own api:look', true, false, true],
   ['is followed by that of another service', 'api:own mail:other', true, false, true],
 ])('whether a named consumer that %s is relied on', (_, uses, isEnded, isGone, expected) => {
-  const traffic = new Traffic();
+  const traffic = Object.assign(new Traffic(), { earlierConsumers: new Set(['own', 'other']) });
   const infoOf = (name: string) => ({
     config: {
       inactive_threshold: 300e9,
