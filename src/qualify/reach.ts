@@ -1,8 +1,16 @@
 /** Whether the limits of a stream can have acted so far. Those of real streams are mostly out of a run's reach. */
 import { countsBy, maxOf, minOf, sumOf } from '../base/collections.js';
 import { discardsOld } from '../verify/retention.js';
+import { hasSources, originsOf } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
-import { CLOCK_SLACK_MS, RECORD_BYTES_MAX, type LimitPeriod } from './limits.js';
+import {
+  CLOCK_SLACK_MS,
+  MARKER_BYTES,
+  RECORD_BYTES,
+  writesMarkers,
+  type LimitPeriod,
+} from './limits.js';
+import { recordBytesIn } from './source-counts.js';
 
 /** @param sent  all that was sent to it, or to the streams that it copies */
 export function mayHaveAged(periods: readonly LimitPeriod[], sent: readonly Published[]): boolean {
@@ -17,12 +25,19 @@ export function mayHaveOverflowed(
   periods: readonly LimitPeriod[],
   sent: readonly Published[],
   subjectOf: (message: Published) => string | null,
+  hasMarkers = periods.some(writesMarkers),
 ): boolean {
   const exceeds = (used: number, limit: number): boolean => limit > 0 && used > limit;
-  return periods.some(({ facts, untilMs }) => {
+  return periods.some((period) => {
+    const { facts, untilMs } = period;
     if (facts.maxPerSubject <= 0 && !discardsOld(facts)) return false;
     const met = sent.filter(({ sentMs }) => sentMs - CLOCK_SLACK_MS <= untilMs);
-    const bytes = sumOf(met, (each) => bytesOf(each, subjectOf(each)) + RECORD_BYTES_MAX);
+    const recordOf = hasSources(facts.config)
+      ? recordBytesIn(period, subjectOf)
+      : (each: Published): number => bytesOf(each, subjectOf(each)) + RECORD_BYTES.file;
+    // A copy may get the markers of its origin.
+    const marker = hasMarkers || originsOf(facts.config).length > 0 ? MARKER_BYTES : 0;
+    const bytes = sumOf(met, (each) => recordOf(each) + marker);
     return (
       exceeds(maxOf(countsBy(met, subjectOf).values()), facts.maxPerSubject) ||
       (discardsOld(facts) &&
@@ -38,8 +53,8 @@ export function filledWithMarkersMs(
   subjectOf: (message: Published) => string | null,
 ): number {
   const filled = periods.filter((each) => {
-    const whole = { ...each, facts: { ...each.facts, maxPerSubject: 0 } };
-    return mayHaveOverflowed([whole], [...sent, ...sent], subjectOf);
+    const facts = { ...each.facts, maxPerSubject: 0, maxMessages: each.facts.maxMessages / 2 };
+    return mayHaveOverflowed([{ ...each, facts }], sent, subjectOf, true);
   });
   return minOf(filled.map(({ fromMs }) => fromMs));
 }

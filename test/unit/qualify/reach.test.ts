@@ -16,7 +16,10 @@ it.each<[Json, boolean]>([
   [{ max_msgs: 9 }, true],
   [{ max_msgs: 9, discard: 'new' }, false],
   [{ max_bytes: 2 ** 20 }, false],
+  [{ max_bytes: 1_400 }, false],
   [{ max_bytes: 1_200 }, true],
+  [{ max_bytes: 1_400, subject_delete_marker_ttl: 1e9 }, true],
+  [{ max_bytes: 7_000, subject_delete_marker_ttl: 1e9 }, false],
   [{ max_msgs_per_subject: 5 }, false],
   [{ max_msgs_per_subject: 4 }, true],
 ])('%j can have removed one: %s', (limits, can) => {
