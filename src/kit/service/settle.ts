@@ -104,6 +104,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     everyMs: LOOK_EVERY_MS,
     pausedMs,
   });
+  traffic.settledMs = Date.now();
 }
 
 async function unreadyService(services: readonly Service[]): Promise<string | null> {

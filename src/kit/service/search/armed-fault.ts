@@ -280,15 +280,8 @@ export class ArmedFault {
     if (recoveryMs === null) return undecided(`recoverWithin: no work was seen after ${name}`);
     const { limitMs } = this.#help;
     if (recoveryMs <= limitMs) {
-      // A test that does not settle may end while such a message is in hand.
-      const hadTime =
-        this.#target.parts.traffic.quietMs !== null || Date.now() > this.recovery.endedMs + limitMs;
-      const [source] = hadTime ? this.neglectedSources : [];
-      return source === undefined
-        ? null
-        : undecided(
-            `recoverWithin: after ${name} it got messages of ${plain(source)}, and finished none`,
-          );
+      const neglect = this.neglect(limitMs);
+      return neglect === null ? null : undecided(`recoverWithin: ${neglect}`);
     }
     const { excuse } = this.#help;
     if (excuse !== null)
@@ -322,10 +315,18 @@ export class ArmedFault {
     return this.recovery.unpublishedAmong(this.#kindsToCome);
   }
 
-  /** The idle sources that had work for the service. */
-  get neglectedSources(): string[] {
-    const earlier = this.#expected?.services.flatMap(({ steps }) => steps) ?? null;
-    return neglectedSources(this.recovery, this.#target.parts.traffic.steps, earlier);
+  /** The idle sources that had work for the service by that time. */
+  neglectedSources(untilMs?: number): string[] {
+    const earlier = this.#expected?.services.flatMap(({ steps }) => steps) ?? [];
+    return neglectedSources(this.recovery, this.#target.parts.traffic.steps, earlier, untilMs);
+  }
+
+  /** Says that it has left the work of a source until `settled()` returned, or for this long; null: it has not. */
+  neglect(limitMs = Infinity): string | null {
+    const { settledMs } = this.#target.parts.traffic;
+    const [source] = this.neglectedSources(Math.max(settledMs, Date.now() - limitMs));
+    if (source === undefined) return null;
+    return `after ${pointText(this.#point)} it got messages of ${plain(source)}, and finished none`;
   }
 
   /** Of a fault before any work: those of the trial without a fault. */

@@ -46,7 +46,8 @@ export function isReliedOn(consumer: ListedConsumer, traffic: Traffic, isGone = 
       creation !== null &&
       config['durable_name'] === undefined &&
       config['ack_policy'] !== 'none' &&
-      filtersOf({ config }).join(' ') === filters,
+      filtersOf({ config }).join(' ') === filters &&
+      expiryMsOf({ ...consumer, info: { config } }) === expiryMsOf(consumer),
   );
   return [...record.consumer(consumer.name).uses].some(([instance, own]) => {
     const mayPoll = !isGone && !own.process.isEnded && Date.now() < own.lastMs + POLL_PAUSE_MS;

@@ -438,6 +438,8 @@ export class Coverage {
       const { fault, at, subject, consumer, nth } = point!;
       if (at === 'ready' && planned.at !== 'ready')
         return `new work after ${fault} in the middle of work`;
+      if (replaced !== undefined && isOutage(fault))
+        return `new work after ${pointText({ fault, ...replaced })}`;
       // The message of a rare path may not have come, so that the first one took its place.
       const missed = replaced ?? (nth === 1 ? this.#unreachedIn(goal!) : undefined);
       if (missed !== undefined && !isOutage(fault))

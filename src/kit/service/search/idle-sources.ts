@@ -9,26 +9,38 @@ import type { TrialRun } from './trial.js';
 /**
  * The idle sources that delivered a message after the fault which nobody finished.
  *
- * @param earlier  the steps without a fault, where a message may stay unfinished by design; null: not known
+ * @param earlier  the steps without a fault, where a message may stay unfinished by design
+ * @param untilMs  later messages do not count
  */
 export function neglectedSources(
   { idleSteps, endedMs }: Pick<Recovery, 'idleSteps' | 'endedMs'>,
   steps: readonly TimedStep[],
-  earlier: readonly TimedStep[] | null,
+  earlier: readonly TimedStep[],
+  untilMs = Infinity,
 ): string[] {
   if (idleSteps.length === 0) return [];
   const idle = new Set(idleSteps.map(sourceKey));
-  // Other consumers have another name in each trial.
-  const lasting = new Set(earlier?.map(({ consumer }) => consumer));
-  const keyOf = ({ label, consumer }: Step): string =>
-    lasting.has(consumer) ? `${label} ${consumer ?? ''}` : label;
-  const wasFinished = new Set(earlier?.filter(isFinish).flatMap((end) => [end.label, keyOf(end)]));
   const later = steps.filter(
     (step) => step.atMs >= endedMs && !step.isLost && idle.has(sourceKey(step)),
   );
-  const finished = new Set(later.filter(isFinish).map(keyOf));
-  const left = inputsIn(later).filter(
-    (step) => !finished.has(keyOf(step)) && (earlier === null || wasFinished.has(keyOf(step))),
+  const names = new Set(steps.map(({ consumer }) => consumer));
+  // Other consumers have another name in each trial.
+  const lasting = new Set(
+    earlier.map(({ consumer }) => consumer).filter((name) => names.has(name)),
+  );
+  const sourceOf = (step: Step): string =>
+    `${sourceNameOf(step)} ${lasting.has(step.consumer) ? (step.consumer ?? '') : ''}`;
+  const keyOf = (step: Step): string => `${sourceOf(step)} ${step.label}`;
+  const unfinishedIn = (own: readonly TimedStep[]): TimedStep[] => {
+    const finished = new Set(own.filter(isFinish).map(keyOf));
+    return inputsIn(own).filter((step) => !finished.has(keyOf(step)));
+  };
+  const wasFinished = new Set(earlier.filter(isFinish).map(keyOf));
+  // A body with an id or a time differs in each trial, so it can be any of those.
+  const leavesSome = new Set(unfinishedIn(earlier).map(sourceOf));
+  const left = unfinishedIn(later).filter(
+    (step) =>
+      step.atMs <= untilMs && (wasFinished.has(keyOf(step)) || !leavesSome.has(sourceOf(step))),
   );
   return [...new Set(left.map(sourceNameOf))];
 }

@@ -92,6 +92,13 @@ export class Recovery {
     return this.#firstLaterWork().flatMap(({ last, toMs }) => (toMs === Infinity ? last : []));
   }
 
+  /** Those of them that a service without sources publishes. */
+  get idleKinds(): string[] {
+    return this.#firstLaterWork().flatMap(({ name, last, toMs }) =>
+      toMs === Infinity && last.kind === 'publish' ? name : [],
+    );
+  }
+
   /** The sources whose messages nothing finishes, so that only their arrival shows. */
   get unfinishedSources(): string[] {
     const inputs = this.#telling().filter(({ isOutput }) => !isOutput);

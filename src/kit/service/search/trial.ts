@@ -8,7 +8,7 @@ import { unlessDebugging } from '../patience.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { SharedServers } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';
-import type { Expected } from './armed-fault.js';
+import type { ArmedFault, Expected } from './armed-fault.js';
 import { observeBaseline, type Baseline } from './baseline.js';
 import { missedConsumers } from './missed-consumers.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
@@ -96,6 +96,7 @@ export async function runTrial(
     await runTest(nats, setup);
     if (fault === null) baseline = await observeBaseline(nats, stock);
     else if (!armed!.isReached) refuseRenamed(fault, nats.parts.traffic.steps);
+    else if (needsWorkAfter(fault.point, nats, setup)) refuseNeglect(armed!);
   } catch (thrown) {
     refuseIfEnded(setup.signal);
     // If the injection went wrong or a server crashed, the test's own error is only a consequence.
@@ -151,22 +152,41 @@ function refuseRenamed({ point, expected }: TrialFault, steps: readonly Step[]):
   );
 }
 
+/** Another way to try the point might not meet the handler that has stopped this work. Errors: undecided. */
+function refuseNeglect(armed: ArmedFault): void {
+  const neglect = armed.neglect();
+  if (neglect === null) return;
+  const advice =
+    "if it only pauses, send it more work after nats.settled() and settle again, or pass { laterWork: 'optional' }";
+  throw new LockstepError('undecided', `${neglect}; ${advice}`);
+}
+
 /** With TLS no work can be seen, and only the test's own checks show it. */
-function proofOf(
-  { point, expected }: TrialFault,
-  { armed, parts }: NatsFixture,
+function needsWorkAfter(
+  point: FaultPoint,
+  { parts }: Pick<NatsFixture, 'parts'>,
   setup: TrialSetup,
-): Proof {
-  const { proof, recovery, idleSources, isSourceIdle, neglectedSources, unpublishedKinds } = armed!;
+): boolean {
   // An exchange outside the handlers may come after the test's last message, and an idle close just before it.
   // An outage that holds nothing back is at that message.
-  const needsWork =
+  return (
     setup.needsLaterWork &&
     isOutage(point.fault) &&
     !isOutsideHandlers(point) &&
     point.idleClose !== true &&
     !(point.fault === 'dependencyOutage' && point.hold === 0) &&
-    !parts.traffic.isOpaque;
+    !parts.traffic.isOpaque
+  );
+}
+
+function proofOf(
+  { point, expected }: TrialFault,
+  { armed, parts }: NatsFixture,
+  setup: TrialSetup,
+): Proof {
+  const { proof, recovery, idleSources, isSourceIdle, unpublishedKinds } = armed!;
+  const neglectedSources = armed!.neglectedSources();
+  const needsWork = needsWorkAfter(point, { parts }, setup);
   const { unfinishedSources, workedMs } = recovery;
   if (proof.miss !== null) return proof;
   // With a point on one source, the others need not have had a message. Nothing may ever change in a watch.
@@ -192,6 +212,8 @@ function proofOf(
       unseen.push(`new work on ${name} after ${point.fault} (it got messages, and finished none)`);
     for (const { name } of unpublishedKinds)
       unseen.push(`new work on ${name} after ${point.fault}`);
+    for (const name of isTimed || workedMs === null ? [] : recovery.idleKinds)
+      unseen.push(`new work on ${name} after some faults (only other kinds followed)`);
     for (const name of isTimed ? unfinishedSources : [])
       unseen.push(`recoverWithin for the work on ${name} (only its deliveries are timed)`);
     if (isOutsideHandlers(point) && expected.shape === null)

@@ -81,6 +81,7 @@ it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
   ['a process has left for another', 'api:own - - - - - api:other', false, false, false],
   ['rests beside another', 'api:own api:other api:own - - - - -', false, false, true],
   ['got a last pull beside a new name', 'api:own api:own-2 api:own - - - - -', false, false, false],
+  ['is followed by a replay', 'api:own api:replay', true, false, true],
   ['a process polls seldom', 'api:own api:other - - - - - api:own - - - - -', false, false, true],
   ['the next process has replaced by any name', 'api:own api:cache-4f9k2m', true, false, false],
   ['the next process has replaced', 'api:own api:other', true, false, false],
@@ -92,7 +93,7 @@ it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
   const traffic = Object.assign(new Traffic(), { earlierConsumers: new Set(['own', 'other']) });
   const infoOf = (name: string) => ({
     config: {
-      inactive_threshold: 300e9,
+      inactive_threshold: name === 'replay' ? 5e9 : 300e9,
       ...(name === 'paid' && { filter_subject: 'in.paid' }),
       ...(name === 'look' && { ack_policy: 'none' }),
     },

@@ -12,12 +12,15 @@ const [DELIVERY, ACK] = stepsOf([{ subject: 'in.a', receivedMs: 20, ackedMs: 30 
 ];
 const NAK = { ...ACK, kind: 'nak' } as const;
 
-it.each<[string, now: TimedStep[], earlier: TimedStep[] | null, string[]]>([
+it.each<[string, now: TimedStep[], earlier: TimedStep[], string[]]>([
   ['had no message', [], [DELIVERY, ACK], []],
   ['had one before the end of the fault', [{ ...DELIVERY, atMs: 5 }], [DELIVERY, ACK], []],
   ['had one that was refused', [DELIVERY, NAK], [DELIVERY, ACK], ['IN']],
-  ['had one that got no answer, in a pinned test', [DELIVERY], null, ['IN']],
+  ['had one that got no answer, in a pinned test', [DELIVERY], [], ['IN']],
   ['had one that another instance finished', [DELIVERY, ACK], [DELIVERY, ACK], []],
+  ['had one with a new body', [{ ...DELIVERY, label: 'new' }], [DELIVERY, ACK], ['IN']],
+  ['had a new one, and always refuses some', [{ ...DELIVERY, label: 'new' }], [DELIVERY, NAK], []],
+  ['had one too late', [{ ...DELIVERY, atMs: 101 }], [DELIVERY, ACK], []],
   ['had one that is always refused', [DELIVERY, NAK], [DELIVERY, NAK], []],
   [
     'had one that only another consumer finishes',
@@ -26,7 +29,7 @@ it.each<[string, now: TimedStep[], earlier: TimedStep[] | null, string[]]>([
     [],
   ],
 ])('an idle source that %s', (_, steps, earlier, expected) => {
-  expect(neglectedSources({ idleSteps: [DELIVERY], endedMs: 10 }, steps, earlier)).toEqual(
+  expect(neglectedSources({ idleSteps: [DELIVERY], endedMs: 10 }, steps, earlier, 100)).toEqual(
     expected,
   );
 });

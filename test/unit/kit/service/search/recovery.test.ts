@@ -211,3 +211,9 @@ it('a subscription does not stand for another whose name has a number too', () =
     'ev.s3-upload',
   ]);
 });
+
+it('a kind that does not follow the fault is named, and a source is not', () => {
+  const before = [...published('out.paid', 1, 2), ...published('out.sent', 1, 2)];
+  expect(watch(before, published('out.paid', 1_010)).idleKinds).toEqual(['out.sent']);
+  expect(watch(handled(0, 10), []).idleKinds).toEqual([]);
+});
