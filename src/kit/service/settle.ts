@@ -62,6 +62,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
   const { client, traffic, patience, pausedMsOf, defaultWithin } = test.parts;
   traffic.quietMs = Math.max(traffic.quietMs ?? 0, quietMs);
+  for (const name of ignore) traffic.ignoredConsumers.add(name);
   for (const subject of heartbeats) traffic.heartbeats.add(subject);
   const within = options.within ?? defaultWithin();
   const withinMs = parsePositiveDuration('within', within);

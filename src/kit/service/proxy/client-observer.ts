@@ -72,6 +72,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #queues = new Map<string, string>();
   /** Those to which it has ever subscribed, except its own inboxes, each with its latest queue group. */
   readonly #subjects = new Map<string, string | undefined>();
+  /** The subjects to which it has had several subscriptions at once. */
+  readonly #repeated = new Map<string, true>();
   /** The subscriptions through which it has got work. */
   readonly #used = new Map<string, true>();
   /** The requests that it has received, by reply subject. Another client may listen to the same ones. */
@@ -159,6 +161,10 @@ export class ClientObserver implements ConnectionObserver {
     return this.#subjects.has(subject);
   }
 
+  hasSubscribedTwice(subject: string): boolean {
+    return this.#repeated.has(subject);
+  }
+
   hasJoined(subject: string, group: string): boolean {
     return this.#queues.has(`${subject} ${group}`);
   }
@@ -236,8 +242,14 @@ export class ClientObserver implements ConnectionObserver {
 
   onSubscribe(subject: string, group?: string): void {
     if (group !== undefined) setBounded(this.#queues, `${subject} ${group}`, subject);
-    if (group !== undefined || !subject.startsWith(INBOX))
-      setBounded(this.#subjects, subject, group);
+    if (group === undefined && subject.startsWith(INBOX)) return;
+    const isSecond = (): boolean =>
+      this.connections
+        .flatMap(({ subscriptions }) => [...subscriptions.values()])
+        .filter((each) => each === subject).length > 1;
+    if (this.#subjects.has(subject) && !this.#repeated.has(subject) && isSecond())
+      setBounded(this.#repeated, subject, true);
+    setBounded(this.#subjects, subject, group);
   }
 
   onSecret(secret: string): void {

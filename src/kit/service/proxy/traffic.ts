@@ -134,6 +134,8 @@ export class Traffic {
   readonly streamsWithIds = new Set<string>();
   /** The longest `quiet` of the test's calls of `settled()`; null: it made none. */
   quietMs: number | null = null;
+  /** The consumers that those calls did not wait for. */
+  readonly ignoredConsumers = new Set<string>();
   /** When the latest of them returned. */
   settledMs = 0;
   /** The `heartbeats` of those calls, also in the trial without a fault. */

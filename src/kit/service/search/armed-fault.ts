@@ -318,7 +318,9 @@ export class ArmedFault {
   /** The idle sources that had work for the service by that time. */
   neglectedSources(untilMs?: number): string[] {
     const earlier = this.#expected?.services.flatMap(({ steps }) => steps) ?? [];
-    return neglectedSources(this.recovery, this.#target.parts.traffic.steps, earlier, untilMs);
+    const { steps, ignoredConsumers } = this.#target.parts.traffic;
+    const awaited = steps.filter(({ consumer = '' }) => !ignoredConsumers.has(consumer));
+    return neglectedSources(this.recovery, awaited, earlier, untilMs);
   }
 
   /** Says that it has left the work of a source until `settled()` returned, or for this long; null: it has not. */

@@ -48,6 +48,8 @@ export interface KnownService {
   readonly expiriesMs: ReadonlyMap<string, number>;
   /** What it watches or consumes without getting any message. */
   readonly silentSources: readonly Source[];
+  /** The subjects that gave it work, and to which an instance had several subscriptions. */
+  readonly repeatedSubjects?: readonly string[];
   /** Its subscriptions to events of the servers. */
   readonly advisories?: readonly string[];
 }
@@ -183,6 +185,9 @@ export async function observeBaseline(
           .map((each) => [`${each.stream}.${each.name}`, expiryMsOf(each)]),
       ),
       silentSources: silentSourcesOf(own, consumers, traffic),
+      repeatedSubjects: [
+        ...new Set(steps.flatMap(({ subscription }) => subscription ?? [])),
+      ].filter((subject) => observers.some((each) => each.hasSubscribedTwice(subject))),
       advisories: [...new Set(patterns.filter(isAdvisory))],
     };
   });

@@ -106,6 +106,14 @@ export function unusedSources({ name, silentSources }: KnownService): string[] {
   return sources.length === 0 ? [] : [`messages of ${listed(sources)} (${name} got none)`];
 }
 
+/** The points and the proofs know a subscription by its subject, so one can hide that another has stopped. */
+export function repeatedSubscriptions({ name, repeatedSubjects = [] }: KnownService): string[] {
+  return repeatedSubjects.map(
+    (subject) =>
+      `each subscription of ${name} to ${plain(subject)} (it has several, which count as one)`,
+  );
+}
+
 /** The servers send advisories as they see fit, so no trial can count on one. */
 export function advisoryHandlers({ name, advisories = [] }: KnownService): string[] {
   return advisories.map((subject) => `a fault while ${name} handles ${plain(subject)}`);
