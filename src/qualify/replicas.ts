@@ -126,13 +126,17 @@ export class Replicas {
 
   /** Waits until a short `max_age` has emptied it, with no new message that could start its timer. Its last sequence stays. */
   async expire(): Promise<Obstacle | null> {
-    const { name, origin, ledger, revisions, markers, workloads } = this.#stream;
+    const { name, origin, ledger, revisions, markers, workloads, untested } = this.#stream;
     const ageMs = maxOf(revisions.possible.map((each) => limitOf(each, 'max_age') / 1e6));
-    const hasMarkers =
-      revisions.possible.some((each) => isSet(each['subject_delete_marker_ttl'])) ||
-      this.#stream.mayHaveMarkedByAge ||
-      markers.size > 0;
-    if (ageMs > AWAITED_AGE_MS || hasMarkers || workloads.has('timeToLive')) return null;
+    const writesMarkers = revisions.possible.some((each) =>
+      isSet(each['subject_delete_marker_ttl']),
+    );
+    if (ageMs > AWAITED_AGE_MS || writesMarkers || workloads.has('timeToLive')) return null;
+    const skip = (): null => {
+      untested.push(SKIPPABLE.expiry);
+      return null;
+    };
+    if (this.#stream.mayHaveMarkedByAge || markers.size > 0) return skip();
     const end = origin === null ? maxOf(ledger.acknowledged) : 0;
     const attempt = (): Promise<Obstacle | null> => {
       const all = this.#options.monitor.copiesOf(name);
@@ -150,7 +154,7 @@ export class Replicas {
     const before = this.#stream.hasMarkers ? lastOf() : Infinity;
     const obstacle = await this.#watch.until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS);
     // The first markers of its origin may have come meanwhile.
-    return before < Infinity && lastOf() > before ? null : obstacle;
+    return obstacle !== null && before < Infinity && lastOf() > before ? skip() : obstacle;
   }
 
   /** If its leader is empty, waits until clients learn the same. A report may be older than an answer. */

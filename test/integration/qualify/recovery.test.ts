@@ -238,7 +238,7 @@ it.each([
   async (_, lastAt, symptom) => {
     const { stream: origin } = await afterFaults({ subject_delete_marker_ttl: 1e9 });
     const mirror = { mirror: { name: 'S' }, max_age: 1e9 };
-    const { recovery, monitor } = await afterFaults(mirror, {}, { origin });
+    const { recovery, monitor, stream } = await afterFaults(mirror, {}, { origin });
     let looks = 0;
     monitor.furthest = () => ({ last: lastAt(++looks) }) as never;
     vi.spyOn(monitor, 'copiesOf').mockImplementation(() => {
@@ -246,8 +246,15 @@ it.each([
       return new Map([['n1', { last: 1, messages: 1 }]]) as never;
     });
     expect((await recovery.replicas.expire())?.symptom).toBe(symptom);
+    expect(stream.untested.includes(SKIPPABLE.expiry)).toBe(symptom === undefined);
   },
 );
+
+it('a stream that can have written markers before an update names its last expiry', async () => {
+  const { stream, recovery } = await afterFaults({ max_age: 1e9 });
+  vi.spyOn(stream, 'mayHaveMarkedByAge', 'get').mockReturnValue(true);
+  expect([await recovery.replicas.expire(), stream.untested]).toEqual([null, [SKIPPABLE.expiry]]);
+});
 
 it.each<[string[], string | undefined]>([
   [['n2'], 'n2 keeps 1 delete marker beyond its time'],
