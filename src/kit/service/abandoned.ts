@@ -57,8 +57,8 @@ async function untouched(
 }
 
 /**
- * Durable ones, or those that act as such, that were used and deleted, and a service's last one on a stream that has no active
- * consumer, unless the service only looked at the stream.
+ * Durable ones, or those that act as such, that were used and deleted, and a service's last one on
+ * a stream that has no active consumer, unless the service only looked at the stream.
  */
 async function findAbandoned(
   active: readonly ListedConsumer[],

@@ -151,9 +151,9 @@ export class Traffic {
   readonly listEnds = new Set<number>();
   /** By label: the `sentAs` of the steps about a stored message. */
   readonly sentAs = new Map<string, number>();
-  /** The names of the consumers that delivered in the trial without a fault, and those below; null: there was none before. */
+  /** The consumers that delivered in the trial without a fault, or were durable; null: there was none before. */
   earlierConsumers: ReadonlySet<string> | null = null;
-  /** The names of those that it left, and that are durable or act so. */
+  /** Those of them that were durable or acted so, and were there at a `settled()` or at its end. */
   readonly earlierDurables = new Set<string>();
   /** The tokens with a number that were names of kinds in that trial. */
   kindNames: ReadonlySet<string> = new Set();

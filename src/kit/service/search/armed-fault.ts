@@ -30,9 +30,9 @@ import {
   type SearchFault,
 } from './faults.js';
 import { Gate } from './gate.js';
-import { neglectedSources } from './idle-sources.js';
 import { Help } from './help.js';
 import { inputsBefore } from './holds.js';
+import { neglectedSources } from './idle-sources.js';
 import { IdleWait } from './idle-wait.js';
 import { untilFetched } from './idleness.js';
 import {

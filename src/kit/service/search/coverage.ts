@@ -4,6 +4,7 @@ import { decideOn, type Decision } from '../../../base/decision.js';
 import { plain } from '../../../base/one-line.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
+import { partlyAmidNewer } from './amid-newer.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import { undividedPaths } from './between-messages.js';
 import {
@@ -28,7 +29,6 @@ import {
   unansweredDeliveries,
   unusedSources,
 } from './blind-spots.js';
-import { partlyAmidNewer } from './amid-newer.js';
 import { repairedKinds } from './duplicates.js';
 import { AFTER_NOTICE } from './effects/rolling-restart.js';
 import { exchangesLeftOut } from './exchange-points.js';
@@ -219,7 +219,6 @@ export class Coverage {
       ...this.#kindsWithoutLaterWork(),
       ...this.#kindsSentTooEarly(),
       ...this.#untimed(),
-      ...untimedSources(this.#results),
       ...this.#substitutes(),
       ...this.#missedPaths(),
       ...this.#extraPointsLeftOut(),
@@ -423,13 +422,13 @@ export class Coverage {
     const { length } = this.#results.filter(
       ({ trial, arm }) => trial.outcome === 'passed' && arm.recoverWithin === undefined,
     );
-    const relays = untimedRelays(this.#baseline!);
-    return length === 0
-      ? relays
-      : [
-          ...relays,
-          `recoverWithin in ${counted(length, 'trial')} (they need not leave work to time)`,
-        ];
+    return [
+      ...untimedRelays(this.#baseline!),
+      ...untimedSources(this.#results),
+      ...(length === 0
+        ? []
+        : [`recoverWithin in ${counted(length, 'trial')} (they need not leave work to time)`]),
+    ];
   }
 
   /** A point that was tried another way may test less than the planned one. */

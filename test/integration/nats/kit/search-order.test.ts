@@ -134,6 +134,31 @@ onServers('the order and the pace of a test', () => {
       await withNats(test, searches.onOneServer());
     });
 
+    it.each([
+      ['yes', 'unknown'],
+      ['', 'ok'],
+    ])(
+      'a partition of one consumer stops the work of another: %j is %s',
+      async (MISTAKE, expected) => {
+        const test: SearchedTest = async ({ nats }) => {
+          const stream = await nats.stream(JOBS);
+          await nats.service(['node', 'degraded.mjs'], { ...IN_FIXTURES, env: { MISTAKE } });
+          for (const kinds of ['mail mail', 'order order order', 'mail order']) {
+            await stream.publish(
+              kinds.split(' ').map((kind) => ({ subject: `jobs.${kind}`, body: '' })),
+            );
+            await nats.settled({ unacknowledged: 'allowed' });
+          }
+        };
+        const options = { only: ['partition'], partitionFor: '6s' } as const;
+        const { verdict, lines } = await searches.search(test, options);
+        expect([verdict, lines.join().includes('and finished none; ')]).toEqual([
+          expected,
+          MISTAKE !== '',
+        ]);
+      },
+    );
+
     it('the newer messages are those of its own consumer, beside another consumer and stream', async () => {
       const test: SearchedTest = async ({ nats }) => {
         const streams = [
