@@ -20,6 +20,13 @@ export function mayHaveAged(periods: readonly LimitPeriod[], sent: readonly Publ
   );
 }
 
+/** As far as they have gone by this time. */
+export function periodsUntil(periods: readonly LimitPeriod[], atMs: number): LimitPeriod[] {
+  return periods
+    .filter(({ fromMs }) => fromMs <= atMs)
+    .map((each) => ({ ...each, untilMs: Math.min(each.untilMs, atMs) }));
+}
+
 /** By any limit but `max_age`. What was sent after a limit was replaced does not count toward it. */
 export function mayHaveOverflowed(
   periods: readonly LimitPeriod[],

@@ -47,13 +47,20 @@ export class OpenMessages {
    * Null: none. The rule is asked again, because a removal may have become known since.
    *
    * @param mayBeLost  whether a fault can have taken a message from its stream by that time
+   * @param mayBeFull  whether a limit can have taken any
    */
-  excess(mayBeLost: (message: Published, atMs: number) => boolean): Excess | null {
-    const counts = this.#suspects.map(
-      ({ atMs, open }) =>
-        1 +
-        open.filter(([each, seq]) => this.#stays(each, seq, atMs) && !mayBeLost(each, atMs)).length,
-    );
+  excess(
+    mayBeLost: (message: Published, atMs: number) => boolean,
+    mayBeFull: (atMs: number) => boolean,
+  ): Excess | null {
+    const counts = this.#suspects
+      .filter(({ atMs }) => !mayBeFull(atMs))
+      .map(
+        ({ atMs, open }) =>
+          1 +
+          open.filter(([each, seq]) => this.#stays(each, seq, atMs) && !mayBeLost(each, atMs))
+            .length,
+      );
     const pending = maxOf(counts);
     return pending > this.#limit ? { limit: this.#limit, pending } : null;
   }

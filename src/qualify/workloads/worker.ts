@@ -4,7 +4,7 @@ import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, type Published } from '../ledger.js';
-import { mayHaveOverflowed } from '../reach.js';
+import { mayHaveOverflowed, periodsUntil } from '../reach.js';
 import { AckPauses } from './ack-pauses.js';
 import { selects, STEADY_WAIT_NS, WAIT_NS_MAX } from './consumer-config.js';
 import type { ConsumerSettings } from './consumer-settings.js';
@@ -245,15 +245,15 @@ export class Worker {
     return this.#context.disturbances.isSlow(this.settings.groups, fromMs, untilMs);
   }
 
-  /** A copy, and a stream that has been full, can lose any open message. */
+  /** A copy, and a stream that has been full by then, can lose any open message. */
   get excessInLoad(): Excess | null {
     const { configs, periods, ledger, subjectOf, mayForgetAck } = this.#context;
-    const excess = this.#openMessages.excess(
+    if (originsOf(configs()[0]!).length > 0) return null;
+    return this.#openMessages.excess(
       (message, atMs) =>
         mayForgetAck(message.sentMs, atMs) && this.deliveries.deliveredMs(message) <= atMs,
+      (atMs) => mayHaveOverflowed(periodsUntil(periods(), atMs), ledger.messages, subjectOf),
     );
-    if (excess === null || originsOf(configs()[0]!).length > 0) return null;
-    return mayHaveOverflowed(periods(), ledger.messages, subjectOf) ? null : excess;
   }
 
   /** Each delivery that it got can have had a nak, and others may have been lost. A new leader shortens a wait. */

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import type { Published } from '../../../src/qualify/ledger.js';
-import { mayHaveAged, mayHaveOverflowed } from '../../../src/qualify/reach.js';
+import { mayHaveAged, mayHaveOverflowed, periodsUntil } from '../../../src/qualify/reach.js';
 
 const SENT = Array.from({ length: 10 }, (_, id): Published => {
   return { id, subject: id % 2 === 0 ? 'a' : 'b', size: 100, sentMs: 1_000 * id, seq: id + 1 };
@@ -34,4 +34,13 @@ it.each([
 ])('a limit of four messages that ends at %i ms can have removed one: %s', (untilMs, can) => {
   const periods = [{ facts: factsOfConfig({ name: 'S', max_msgs: 4 }), fromMs: 0, untilMs }];
   expect(mayHaveOverflowed(periods, SENT, ({ subject }) => subject)).toBe(can);
+});
+
+it.each([
+  [0, 3_500, false],
+  [0, 4_000, true],
+  [8_000, 7_000, false],
+])('that limit is set at %i ms, and can have removed one by %i ms: %s', (fromMs, atMs, can) => {
+  const periods = [{ facts: factsOfConfig({ name: 'S', max_msgs: 4 }), fromMs, untilMs: Infinity }];
+  expect(mayHaveOverflowed(periodsUntil(periods, atMs), SENT, ({ subject }) => subject)).toBe(can);
 });

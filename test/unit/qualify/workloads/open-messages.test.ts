@@ -4,6 +4,8 @@ import { Ledger, type Published } from '../../../../src/qualify/ledger.js';
 import { OpenMessages } from '../../../../src/qualify/workloads/open-messages.js';
 import type { Excess } from '../../../../src/qualify/workloads/pending-limit.js';
 
+const never = (): boolean => false;
+
 /**
  * A consumer that keeps to `enforced`. Its deliveries can get lost and come later, its acknowledgements can be
  * slow, and its stream removes messages.
@@ -31,7 +33,7 @@ function excessOf(seed: number, limit: number, enforced: number): Excess | null 
       watch.close(message);
     }
   }
-  return watch.excess(() => false);
+  return watch.excess(never, never);
 }
 
 it('passes drawn consumers that keep their limit, and fails those that take one more', () => {
@@ -49,10 +51,11 @@ it('a loss, or a removal that becomes known later, excuses an excess', () => {
   let isRemoved = false;
   const watch = new OpenMessages(1, () => !isRemoved);
   for (const seq of [1, 2]) watch.add(ledger.add('a', 16, 0), seq, 0);
-  expect([watch.excess(() => false), watch.excess(() => true)]).toEqual([
-    { limit: 1, pending: 2 },
-    null,
-  ]);
+  expect([
+    watch.excess(never, never),
+    watch.excess(() => true, never),
+    watch.excess(never, () => true),
+  ]).toEqual([{ limit: 1, pending: 2 }, null, null]);
   isRemoved = true;
-  expect(watch.excess(() => false)).toBeNull();
+  expect(watch.excess(never, never)).toBeNull();
 });
