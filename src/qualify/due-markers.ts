@@ -5,9 +5,9 @@ import { isQueue, refusingLimits } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Published } from './ledger.js';
 import {
-  appliedFromMs,
   CLOCK_SLACK_MS,
   EXPIRY_GRACE_MS,
+  mayApply,
   writesMarkers,
   type LimitPeriod,
 } from './limits.js';
@@ -47,10 +47,8 @@ export function missingMarkers(
   const isDue = ({ sentMs }: Published, goneMs: number): boolean => {
     const expiredMs = Math.min(goneMs, mayRefuse ? Infinity : expiredByMs(sentMs, all));
     const untilMs = expiredMs + EXPIRY_GRACE_MS;
-    const mayRemove = (period: LimitPeriod): boolean => {
-      const removedMs = appliedFromMs(period, sentMs + ageMsOf(period) - CLOCK_SLACK_MS);
-      return removedMs < Infinity && removedMs <= untilMs;
-    };
+    const mayRemove = (period: LimitPeriod): boolean =>
+      mayApply(period, sentMs + ageMsOf(period) - CLOCK_SLACK_MS, untilMs);
     return (
       (filledMs === Infinity || untilMs < filledMs) &&
       all.every((each) => writesMarkers(each) || !mayRemove(each)) &&

@@ -179,7 +179,7 @@ export function appliedFromMs(period: LimitPeriod, dueMs: number): number {
 }
 
 /** Whether a server can have applied these limits at a time, or between two. */
-function mayApply(period: LimitPeriod, fromMs: number, untilMs = fromMs): boolean {
+export function mayApply(period: LimitPeriod, fromMs: number, untilMs = fromMs): boolean {
   const atMs = appliedFromMs(period, fromMs);
   return atMs < Infinity && atMs <= untilMs;
 }

@@ -35,7 +35,7 @@ export function hasLastingName(consumer: ListedConsumer, earlier: Names): boolea
  * Whether a service relies on it as on a durable, though it may only poll. Not so if each instance has gone on to
  * another name for the same messages, as one does that numbers its consumers or draws their names.
  *
- * @param isGone  whether the servers no longer have it
+ * @param isGone  whether it is deleted or has expired
  */
 export function isReliedOn(consumer: ListedConsumer, traffic: Traffic, isGone = false): boolean {
   if (!actsAsDurable(consumer, traffic.earlierConsumers)) return false;

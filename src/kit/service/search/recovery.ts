@@ -83,20 +83,17 @@ export class Recovery {
 
   /** The streams and subjects that gave work before the end of the fault, but none later. */
   get idleSources(): string[] {
-    const idle = this.#firstLaterWork().filter(({ toMs }) => toMs === Infinity);
-    return [...new Set(idle.map(({ name }) => name))];
+    return [...new Set(this.#idle().map(({ name }) => name))];
   }
 
   /** The last step of each of those, which also tells the consumers of a stream apart. */
   get idleSteps(): Step[] {
-    return this.#firstLaterWork().flatMap(({ last, toMs }) => (toMs === Infinity ? last : []));
+    return this.#idle().map(({ last }) => last);
   }
 
   /** Those of them that a service without sources publishes. */
   get idleKinds(): string[] {
-    return this.#firstLaterWork().flatMap(({ name, last, toMs }) =>
-      toMs === Infinity && last.kind === 'publish' ? name : [],
-    );
+    return this.#idle().flatMap(({ name, last }) => (last.kind === 'publish' ? name : []));
   }
 
   /** The sources whose messages nothing finishes, so that only their arrival shows. */
@@ -167,8 +164,8 @@ export class Recovery {
   }
 
   /**
-   * The kinds that a service would have to publish again after these steps of another trial. None, if it has
-   * a source, or so many that they are ids.
+   * The kinds that a service would have to publish again after these steps of another trial.
+   * Empty if the service gets messages, or if its subjects have so many words that those must be ids.
    */
   kindsOfPublisher(steps: readonly TimedStep[], readyMs: number): Source[] {
     if (inputsIn(steps).length > 0) return [];
@@ -213,6 +210,10 @@ export class Recovery {
     source.isStored = true;
     const sent = source.arrivals.at(-1);
     if (sent !== undefined) this.#keep(source.finished, { fromMs: sent.fromMs, toMs: step.atMs });
+  }
+
+  #idle(): { readonly name: string; readonly last: Step }[] {
+    return this.#firstLaterWork().filter(({ toMs }) => toMs === Infinity);
   }
 
   #firstLaterWork(): { readonly name: string; readonly last: Step; readonly toMs: number }[] {
