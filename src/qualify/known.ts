@@ -32,7 +32,9 @@ const CUTS: readonly FaultKind[] = ['partition', 'freeze'];
 const KNOWN: readonly KnownBug[] = [
   {
     title: 'A mirror that was full shifts its sequences',
-    isLike: (finding) => stopsMirror(finding, 'discard: new'),
+    isLike: (finding) =>
+      stopsMirror(finding, 'discard: new') ||
+      (finding.traits === 'mirror, scaled, discard: new' && finding.text.endsWith(LEADERLESS)),
   },
   {
     title: 'A filtered mirror stops after a refused skip',

@@ -22,6 +22,7 @@ const BUGS: Readonly<Record<string, readonly [title: string, text: string]>> = {
     'A mirror that was full shifts its sequences',
     'A mirror of one replica with `discard: new` drops the messages that do not fit. Once it has ' +
       'room, it stores later ones under their sequences, with lag 0 and a healthy `/healthz`. ' +
+      'If it is scaled up then, 2.15.2 fails to apply its next skip on each replica, and it has no leader any more (error 10008). ' +
       'This has not been reported upstream.',
   ],
   'nats/scaled-mirror': [

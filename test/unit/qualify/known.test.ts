@@ -34,6 +34,15 @@ it.each<[Symptom, string, string | null, string, boolean]>([
 });
 
 it.each([
+  ['mirror, scaled, discard: new', 'A mirror that was full shifts its sequences'],
+  ['mirror, scaled', null],
+])('a %s without a leader looks like: %s', (traits, title) => {
+  const text = 'JetStream system temporarily unavailable (10008)';
+  const finding = { symptom: 'unavailable', traits, consumer: null, text } as const;
+  expect(knownBugOf(finding, '2.15.2')).toBe(title);
+});
+
+it.each([
   ['replicas', true],
   ['time to live', false],
 ])('what lingers in a stream with markers (%s) is a bug of the manual: %s', (part, is) => {
