@@ -136,6 +136,8 @@ export class Traffic {
   quietMs: number | null = null;
   /** The consumers that those calls did not wait for. */
   readonly ignoredConsumers = new Set<string>();
+  /** Those that still had messages, but whose service had gone on to another name. */
+  readonly replacedConsumers = new Set<string>();
   /** When the latest of them returned. */
   settledMs = 0;
   /** The `heartbeats` of those calls, also in the trial without a fault. */

@@ -2,7 +2,7 @@
 import { objectOf, textOf, type Json } from '../../../base/json.js';
 import { filtersOf, isDurable, type ListedConsumer } from '../../../testbed/client.js';
 import type { Step, Traffic } from '../proxy/traffic.js';
-import type { ConsumerRecord } from '../records.js';
+import type { ConsumerRecord, Use } from '../records.js';
 import { expiryMsOf } from './expiry.js';
 import { isChosen, withoutIds } from './sites.js';
 
@@ -38,26 +38,39 @@ export function hasLastingName(consumer: ListedConsumer, earlier: Names): boolea
  * @param isGone  whether it is deleted or has expired
  */
 export function isReliedOn(consumer: ListedConsumer, traffic: Traffic, isGone = false): boolean {
-  if (!actsAsDurable(consumer, traffic.earlierConsumers)) return false;
+  const earlier = traffic.earlierConsumers;
+  if (!actsAsDurable(consumer, earlier)) return false;
   const record = traffic.stream(consumer.stream);
   const filters = filtersOf(consumer.info).join(' ');
-  const alike = record.consumers.filter(
-    ({ creation, config }) =>
-      creation !== null &&
-      config['durable_name'] === undefined &&
+  // A name that came in two trials is not drawn, so neither is the next one.
+  const isChosenAgain = earlier?.has(consumer.name) === true;
+  const alike = record.consumers.filter(({ creation, config }) => {
+    if (creation === null || config['durable_name'] !== undefined) return false;
+    const other = { stream: consumer.stream, name: creation.name, info: { config } };
+    return (
       config['ack_policy'] !== 'none' &&
       filtersOf({ config }).join(' ') === filters &&
-      expiryMsOf({ ...consumer, info: { config } }) === expiryMsOf(consumer),
-  );
-  return [...record.consumer(consumer.name).uses].some(([instance, own]) => {
+      expiryMsOf(other) === expiryMsOf(consumer) &&
+      (!isChosenAgain || actsAsDurable(other, earlier) || isDerived(other, consumer))
+    );
+  });
+  const { uses } = record.consumer(consumer.name);
+  const isInUse = ([instance, own]: [string, Use]): boolean => {
     const mayPoll = !isGone && !own.process.isEnded && Date.now() < own.lastMs + POLL_PAUSE_MS;
-    const isSuccessor = ({ creation, uses }: ConsumerRecord): boolean => {
+    const isSuccessor = ({ creation, uses: others }: ConsumerRecord): boolean => {
       // A last pull can cross the creation of one that only a fault has brought. Otherwise it shows that both are read.
-      const isOfFault = traffic.earlierConsumers?.has(creation!.name) === false;
-      return (uses.get(instance)?.firstMs ?? 0) > (isOfFault ? own.firstMs : own.lastMs);
+      const isOfFault = earlier?.has(creation!.name) === false;
+      return (others.get(instance)?.firstMs ?? 0) > (isOfFault ? own.firstMs : own.lastMs);
     };
     return mayPoll || !alike.some(isSuccessor);
-  });
+  };
+  return uses.size === 0 || [...uses].some(isInUse);
+}
+
+/** As `worker-1000` is from `worker-999`, or `worker-4f9k2m` from `worker`. */
+function isDerived(one: ListedConsumer, from: ListedConsumer): boolean {
+  const stemOf = ({ name }: ListedConsumer): string => name.replace(/\d+$/, '');
+  return stemOf(one).startsWith(stemOf(from));
 }
 
 /** Whether it keeps messages for a service that is down: a durable, or one with a name that is used as such. */
@@ -90,13 +103,17 @@ function isNew(name: string, earlier: Names): boolean {
 }
 
 /** The identity of a consumer that the proxies have seen. */
-export function identityIn(
+export function identityIn(traffic: Traffic, step: Pick<Step, 'stream' | 'consumer'>): string {
+  return identityOf(step.consumer ?? '', configIn(traffic, step), traffic.earlierConsumers);
+}
+
+/** Empty if no proxy saw how it was created. */
+export function configIn(
   traffic: Traffic,
   { stream, consumer }: Pick<Step, 'stream' | 'consumer'>,
-): string {
+): Json {
   const isKnown = stream !== undefined && consumer !== undefined;
-  const config = isKnown ? traffic.stream(stream).consumer(consumer).config : {};
-  return identityOf(consumer ?? '', config, traffic.earlierConsumers);
+  return isKnown ? traffic.stream(stream).consumer(consumer).config : {};
 }
 
 /** The server keeps a consumer for a while after its successor was created. */

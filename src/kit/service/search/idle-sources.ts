@@ -1,5 +1,5 @@
 /** A source that gives no work after a fault may just have had none. These tell when it had, and name the others. */
-import { countsBy } from '../../../base/collections.js';
+import { countsBy, groupBy } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
@@ -7,22 +7,18 @@ import { isFinish, sourceNameOf, type Recovery } from './recovery.js';
 import type { TrialRun } from './trial.js';
 
 /**
- * The idle sources that delivered a message after the fault which nobody finished.
+ * The idle sources that delivered a message after the fault which their service did not finish.
  *
  * @param earlier  the steps without a fault, where a message may stay unfinished by design
  * @param untilMs  later messages do not count
  */
 export function neglectedSources(
-  { idleSteps, endedMs }: Pick<Recovery, 'idleSteps' | 'endedMs'>,
+  { idleSteps, endedMs, areOne }: Pick<Recovery, 'idleSteps' | 'endedMs' | 'areOne'>,
   steps: readonly TimedStep[],
   earlier: readonly TimedStep[],
   untilMs = Infinity,
 ): string[] {
   if (idleSteps.length === 0) return [];
-  const idle = new Set(idleSteps.map(sourceKey));
-  const later = steps.filter(
-    (step) => step.atMs >= endedMs && !step.isLost && idle.has(sourceKey(step)),
-  );
   const names = new Set(steps.map(({ consumer }) => consumer));
   // Other consumers have another name in each trial.
   const lasting = new Set(
@@ -35,13 +31,21 @@ export function neglectedSources(
     const finished = new Set(own.filter(isFinish).map(keyOf));
     return inputsIn(own).filter((step) => !finished.has(keyOf(step)));
   };
-  const wasFinished = new Set(earlier.filter(isFinish).map(keyOf));
-  // A body with an id or a time differs in each trial, so it can be any of those.
-  const leavesSome = new Set(unfinishedIn(earlier).map(sourceOf));
-  const left = unfinishedIn(later).filter(
-    (step) =>
-      step.atMs <= untilMs && (wasFinished.has(keyOf(step)) || !leavesSome.has(sourceOf(step))),
-  );
+  const left = [...groupBy(idleSteps, ({ service }) => service)].flatMap(([service, idle]) => {
+    const isOwn = (step: Step): boolean => areOne(step.service, service);
+    const keys = new Set(idle.map(sourceKey));
+    const later = steps.filter(
+      (step) => step.atMs >= endedMs && !step.isLost && keys.has(sourceKey(step)) && isOwn(step),
+    );
+    const usual = earlier.filter(isOwn);
+    const wasFinished = new Set(usual.filter(isFinish).map(keyOf));
+    // A body with an id or a time differs in each trial, so it can be any of those.
+    const leavesSome = new Set(unfinishedIn(usual).map(sourceOf));
+    return unfinishedIn(later).filter(
+      (step) =>
+        step.atMs <= untilMs && (wasFinished.has(keyOf(step)) || !leavesSome.has(sourceOf(step))),
+    );
+  });
   return [...new Set(left.map(sourceNameOf))];
 }
 

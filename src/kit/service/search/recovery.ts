@@ -20,6 +20,8 @@ const SOURCES_MAX = 1_000;
 export interface Watched {
   /** The instances whose work is one: the result is the same for all of them; null: it is not watched. */
   readonly teamOf: (service: string) => string | null;
+  /** Whether these are instances of one service, or share their work. Others may listen to the same and never answer. */
+  readonly areOne: (service: string, other: string) => boolean;
   /** Whether the work of this instance counts for its team. */
   readonly counts: (service: string) => boolean;
   /** Whether no instance that counts listens where this step's request or core message came. */
@@ -38,8 +40,8 @@ export interface Watched {
 export class Recovery {
   readonly #watched: Watched;
   readonly #sources = new Map<string, Source>();
-  /** The keys of the sources of which any instance has finished a message. */
-  readonly #finishing = new Set<string>();
+  /** By the key of a source: the instances that have finished one of its messages. */
+  readonly #finishers = new Map<string, Set<string>>();
   /** The messages that streams have confirmed. */
   readonly #stored = new Map<string, true>();
   #hasBegun = false;
@@ -74,11 +76,15 @@ export class Recovery {
     if (source === null) return;
     source.varies ||= step.label !== source.last.label;
     source.last = step;
-    if (isEnd) this.#finishing.add(source.key);
+    if (isEnd) getOrInsert(this.#finishers, source.key, () => new Set()).add(source.service);
     else source.count++;
     if (!this.#hasBegun) return;
     if (!isEnd) this.#keep(source.arrivals, { fromMs: atMs, toMs: atMs });
     else this.#keep(source.finished, { fromMs: handling!.receivedMs, toMs: atMs });
+  }
+
+  get areOne(): Watched['areOne'] {
+    return this.#watched.areOne;
   }
 
   /** The streams and subjects that gave work before the end of the fault, but none later. */
@@ -99,7 +105,7 @@ export class Recovery {
   /** The sources whose messages nothing finishes, so that only their arrival shows. */
   get unfinishedSources(): string[] {
     const inputs = this.#telling().filter(({ isOutput }) => !isOutput);
-    return inputs.filter(({ key }) => !this.#finishing.has(key)).map(({ name }) => name);
+    return inputs.filter((each) => !this.#isFinishing(each)).map(({ name }) => name);
   }
 
   /** When the slowest source that gave work after the fault did so; null: none did. */
@@ -194,7 +200,7 @@ export class Recovery {
 
   /** The mere arrival of a heartbeat, or of what these instances publish themselves, is no work. */
   #isEcho(source: Source, services: readonly string[]): boolean {
-    if (source.isOutput || this.#finishing.has(source.key)) return false;
+    if (source.isOutput || this.#isFinishing(source)) return false;
     const name = this.#watched.kindOf(source.last.subject);
     const isOwn = (each: Source): boolean =>
       each.isOutput && each.name === name && services.includes(each.service);
@@ -224,10 +230,10 @@ export class Recovery {
       if (team !== null) getOrInsert(shared, `${team} ${source.key}`, () => []).push(source);
     }
     return [...shared.values()].flatMap((sources) => {
-      const { name, key, last } = sources[0]!;
+      const { name, last } = sources[0]!;
       const own = sources.filter(({ service }) => counts(service));
       const toMs = minOf(own.map((source) => this.#workedMsOf(source)));
-      const isDue = this.#finishing.has(key) || sources.some(({ isLive }) => isLive);
+      const isDue = sources.some((each) => each.isLive || this.#isFinishing(each));
       return isDue || toMs < Infinity ? { name, last, toMs } : [];
     });
   }
@@ -236,7 +242,7 @@ export class Recovery {
   #workedMsOf(source: Source): number {
     const firstMs = (each: Source): number =>
       this.#signsOf(each).find(({ fromMs }) => fromMs >= this.#endedMs)?.toMs ?? Infinity;
-    if (source.isOutput || this.#finishing.has(source.key)) return firstMs(source);
+    if (source.isOutput || this.#isFinishing(source)) return firstMs(source);
     const outputs = [...this.#sources.values()].filter(
       ({ isOutput, service }) => isOutput && service === source.service,
     );
@@ -267,9 +273,17 @@ export class Recovery {
     return one === other || (teamOf(one) !== null && teamOf(one) === teamOf(other));
   }
 
-  #signsOf({ key, isOutput, finished, arrivals }: Source): Sign[] {
+  /** Whether its service has finished any of its messages. */
+  #isFinishing({ key, service }: Source): boolean {
+    return [...(this.#finishers.get(key) ?? [])].some((each) =>
+      this.#watched.areOne(each, service),
+    );
+  }
+
+  #signsOf(source: Source): Sign[] {
+    const { isOutput, finished, arrivals } = source;
     const isStored = isOutput && finished.some(({ fromMs }) => fromMs >= this.#endedMs);
-    return isStored || this.#finishing.has(key) ? finished : arrivals;
+    return isStored || this.#isFinishing(source) ? finished : arrivals;
   }
 
   #keep(signs: Sign[], sign: Sign): void {

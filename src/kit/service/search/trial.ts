@@ -210,6 +210,12 @@ function proofOf(
     );
     for (const name of neglectedSources)
       unseen.push(`new work on ${name} after ${point.fault} (it got messages, and finished none)`);
+    const { replacedConsumers, earlierConsumers } = parts.traffic;
+    // A name that differs in each trial would give a line for each.
+    for (const name of replacedConsumers)
+      unseen.push(
+        `the messages left in ${earlierConsumers?.has(name) ? name : 'a consumer'} (its service went on to another name)`,
+      );
     for (const { name } of unpublishedKinds)
       unseen.push(`new work on ${name} after ${point.fault}`);
     for (const name of isTimed || workedMs === null ? [] : recovery.idleKinds)

@@ -1,7 +1,7 @@
 /** Says whose work shows the recovery from one fault. */
 import { isNamedHeartbeat } from '../heartbeats.js';
 import type { Service } from '../service.js';
-import { identityIn } from './consumers.js';
+import { configIn, identityIn } from './consumers.js';
 import type { FaultPoint } from './fault-point.js';
 import { siblingsOf, type FaultTarget } from './injection.js';
 import { GREETING_LAG_MS, type Watched } from './recovery.js';
@@ -17,7 +17,9 @@ export function watchedIn(
   isWatched: (service: Service) => boolean,
   hit: () => Service | null,
 ): Watched {
-  const named = (name: string): Service => target.services.find((each) => each.name === name)!;
+  const found = (name: string): Service | undefined =>
+    target.services.find((each) => each.name === name);
+  const named = (name: string): Service => found(name)!;
   const counts = (name: string): boolean => {
     const service = hit();
     if (service === null) return true;
@@ -34,6 +36,13 @@ export function watchedIn(
         team.includes(each) || (together && team.length === 1 && each.group === service.group);
       return target.services.find(isInTeam)!.name;
     },
+    areOne: (name, otherName) => {
+      if (name === otherName) return true;
+      // One of another trial may not have started in this one.
+      const [one, other] = [name, otherName].map(found);
+      if (one === undefined || other === undefined) return false;
+      return one.group === other.group || siblingsOf(one, target.services).includes(other);
+    },
     counts,
     isBeside: ({ service, subscription }) =>
       subscription !== undefined &&
@@ -47,7 +56,10 @@ export function watchedIn(
       const readyMs = target.parts.traffic.readyMs.get(service) ?? 0;
       return last.atMs <= readyMs + (isStored ? 0 : GREETING_LAG_MS);
     },
-    consumerOf: (step) => identityIn(target.parts.traffic, step),
+    consumerOf: (step) => {
+      const { traffic } = target.parts;
+      return `${identityIn(traffic, step)} ${configIn(traffic, step)['ack_policy'] === 'none'}`;
+    },
     kindOf: (subject) => withoutIds(subject, target.parts.traffic.kindNames),
     isSubscribed: ({ service, consumer }) =>
       consumer === undefined ||

@@ -74,7 +74,9 @@ it.each([
 });
 
 it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
-  ['nobody has read', '', false, false, false],
+  ['nobody has read yet', '', false, false, true],
+  ['rests beside an unnamed one', 'api:own api:Kx7fQ2mB api:own - - - - -', false, false, true],
+  ['is followed by an unnamed one', 'api:own api:Kx7fQ2mB', true, false, true],
   ['an ended process has read', 'api:own', true, false, true],
   ['is read beside another', 'api:own api:other api:own', true, false, true],
   ['a process has just read before another', 'api:own api:other', false, false, true],
@@ -83,7 +85,8 @@ it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
   ['got a last pull beside a new name', 'api:own api:own-2 api:own - - - - -', false, false, false],
   ['is followed by a replay', 'api:own api:replay', true, false, true],
   ['a process polls seldom', 'api:own api:other - - - - - api:own - - - - -', false, false, true],
-  ['the next process has replaced by any name', 'api:own api:cache-4f9k2m', true, false, false],
+  ['the next process has replaced by a longer name', 'api:own api:own-4f9k2m', true, false, false],
+  ['is drawn, and replaced by any name', 'api:drawn api:cache-4f9k2m', true, false, false],
   ['the next process has replaced', 'api:own api:other', true, false, false],
   ['a process has deleted and replaced', 'api:own api:other', false, true, false],
   ['is followed by one with another filter', 'api:own api:paid', true, false, true],
@@ -106,6 +109,7 @@ it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
     traffic.stream('IN').addConsumer(name, infoOf(name), true);
     traffic.stream('IN').consumer(name).addUse(instance, { isEnded });
   }
-  const own = { stream: 'IN', name: 'own', info: infoOf('own') };
+  const name = /:(\S+)/.exec(uses)?.[1] ?? 'own';
+  const own = { stream: 'IN', name, info: infoOf(name) };
   expect(isReliedOn(own, traffic, isGone)).toBe(expected);
 });

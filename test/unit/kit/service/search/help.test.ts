@@ -10,6 +10,7 @@ const LATE = { subject: 'in.a', receivedMs: 3_990, ackedMs: 4_000 };
 function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []): string | null {
   const recovery = new Recovery({
     teamOf: () => 'shop',
+    areOne: () => true,
     counts: () => true,
     isBeside: () => false,
     consumerOf: () => '',

@@ -11,6 +11,7 @@ const [DELIVERY, ACK] = stepsOf([{ subject: 'in.a', receivedMs: 20, ackedMs: 30 
   TimedStep,
 ];
 const NAK = { ...ACK, kind: 'nak' } as const;
+const RIVAL = [DELIVERY, ACK].map((step) => ({ ...step, service: 'rival' }));
 
 it.each<[string, now: TimedStep[], earlier: TimedStep[], string[]]>([
   ['had no message', [], [DELIVERY, ACK], []],
@@ -18,6 +19,8 @@ it.each<[string, now: TimedStep[], earlier: TimedStep[], string[]]>([
   ['had one that was refused', [DELIVERY, NAK], [DELIVERY, ACK], ['IN']],
   ['had one that got no answer, in a pinned test', [DELIVERY], [], ['IN']],
   ['had one that another instance finished', [DELIVERY, ACK], [DELIVERY, ACK], []],
+  ['had one that another service finished', [DELIVERY, ...RIVAL], [DELIVERY, ACK], ['IN']],
+  ['gave one to another service', [RIVAL[0]!], [DELIVERY, ACK], []],
   ['had one with a new body', [{ ...DELIVERY, label: 'new' }], [DELIVERY, ACK], ['IN']],
   ['had a new one, and always refuses some', [{ ...DELIVERY, label: 'new' }], [DELIVERY, NAK], []],
   ['had one too late', [{ ...DELIVERY, atMs: 101 }], [DELIVERY, ACK], []],
@@ -29,9 +32,9 @@ it.each<[string, now: TimedStep[], earlier: TimedStep[], string[]]>([
     [],
   ],
 ])('an idle source that %s', (_, steps, earlier, expected) => {
-  expect(neglectedSources({ idleSteps: [DELIVERY], endedMs: 10 }, steps, earlier, 100)).toEqual(
-    expected,
-  );
+  const areOne = (one: string, other: string): boolean => one === other;
+  const recovery = { idleSteps: [DELIVERY], endedMs: 10, areOne };
+  expect(neglectedSources(recovery, steps, earlier, 100)).toEqual(expected);
 });
 
 it.each([

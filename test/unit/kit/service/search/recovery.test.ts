@@ -24,6 +24,7 @@ const stored = (subject: string, seq: number, atMs: number): TimedStep[] => {
 function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> = {}): Recovery {
   const recovery = new Recovery({
     teamOf: () => 'shop',
+    areOne: () => true,
     counts: () => true,
     isBeside: () => false,
     consumerOf: ({ consumer = '' }) => consumer,
@@ -61,6 +62,19 @@ it.each([
     recoveryMs,
     recoveryMs === null ? ['IN'] : [],
   ]);
+});
+
+it.each([
+  [true, ['IN']],
+  [false, []],
+])('a listener owes the acks of another if both are one service (%s)', (isOne, idle) => {
+  const heard = (atMs: number): TimedStep[] => handled(atMs, atMs, 'audit').slice(0, 1);
+  const rules: Partial<Watched> = {
+    teamOf: (service) => service,
+    areOne: (one, other) => isOne || one === other,
+  };
+  const [before, after] = [0, 1_100].map((atMs) => [...handled(atMs, atMs + 9), ...heard(atMs)]);
+  expect(watch(before!, after!, rules).idleSources).toEqual(idle);
 });
 
 it('a consumer that has never acknowledged still owes work after a delivery', () => {
