@@ -55,6 +55,7 @@ export class StreamRecord {
     const start = consumer.creation?.start ?? this.#startOf(info);
     const sinceMs = consumer.creation?.sinceMs ?? Date.now();
     consumer.creation = { name, info, isOfService, start, sinceMs };
+    consumer.isDeleted = false;
   }
 
   add(message: StreamMessage, source: Source): void {
@@ -143,6 +144,8 @@ export class ConsumerRecord {
   readonly hastened = new IntervalSet();
   /** Null: no proxy saw how the consumer was created. */
   creation: Creation | null = null;
+  /** Whether a client has deleted it, and none has created it again. */
+  isDeleted = false;
   /** By instance. */
   readonly uses = new Map<string, Use>();
   /** Until the client acknowledges or terminates the message. */

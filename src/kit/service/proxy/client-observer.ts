@@ -22,6 +22,7 @@ import {
 import type { SharedWork } from './shared-work.js';
 import {
   createsConsumer,
+  deletedConsumer,
   endsBatch,
   isPoll,
   pulledConsumer,
@@ -483,6 +484,9 @@ export class ClientObserver implements ConnectionObserver {
     this.#traffic.requests.delete(response.subject);
     const parse = (): unknown => JSON.parse(response.payload.toString());
     if (createsConsumer(frame.subject)) this.#onConsumerCreated(objectOf(attempt(parse)));
+    const deleted = deletedConsumer(frame.subject);
+    if (deleted !== null && objectOf(attempt(parse))['success'] === true)
+      this.#traffic.stream(deleted.stream).consumer(deleted.consumer).isDeleted = true;
     const { stream, seq, duplicate, val } = objectOf(mayBeStored ? attempt(parse) : null);
     const [prefix = ''] = frame.subject.split('.', 1);
     let passes = connection.isOpen;

@@ -15,6 +15,7 @@ const POLL = /\.(MSG\.NEXT|INFO)\./;
 const READ = /\.(DIRECT|MSG)\.GET\./;
 const PULL = /\.CONSUMER\.MSG\.NEXT\.([^.]+\.[^.]+)$/;
 const CREATE = /\.CONSUMER\.(DURABLE\.)?CREATE\./;
+const DELETE = /\.CONSUMER\.DELETE\.([^.]+)\.([^.]+)$/;
 
 /** The subject under which a stream would store it; null: it is a request to the servers. */
 export function storedSubject(subject: string): string | null {
@@ -42,6 +43,12 @@ export function pulledConsumer(subject: string): string | null {
 
 export function createsConsumer(subject: string): boolean {
   return CREATE.test(subject);
+}
+
+/** Null: it is no request to delete one. */
+export function deletedConsumer(subject: string): { stream: string; consumer: string } | null {
+  const match = DELETE.exec(subject);
+  return match && { stream: match[1]!, consumer: match[2]! };
 }
 
 /** Whether it only ends a batch. The stream then confirms the message before it. */

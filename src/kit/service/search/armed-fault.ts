@@ -139,6 +139,7 @@ export class ArmedFault {
         point,
         (service) => this.#trigger.isWatched(service),
         () => this.#hit?.service ?? null,
+        expected?.services.flatMap(({ steps }) => steps),
       ),
     );
     this.#help = new Help({

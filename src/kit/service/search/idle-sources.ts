@@ -3,6 +3,7 @@ import { countsBy, groupBy } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
+import type { FaultPoint } from './fault-point.js';
 import { isFinish, sourceNameOf, type Recovery } from './recovery.js';
 import type { TrialRun } from './trial.js';
 
@@ -29,7 +30,8 @@ export function neglectedSources(
   const keyOf = (step: Step): string => `${sourceOf(step)} ${step.label}`;
   const unfinishedIn = (own: readonly TimedStep[]): TimedStep[] => {
     const finished = new Set(own.filter(isFinish).map(keyOf));
-    return inputsIn(own).filter((step) => !finished.has(keyOf(step)));
+    // A core message without a reply subject asks for no answer.
+    return inputsIn(own).filter((step) => step.kind !== 'message' && !finished.has(keyOf(step)));
   };
   const left = [...groupBy(idleSteps, ({ service }) => service)].flatMap(([service, idle]) => {
     const isOwn = (step: Step): boolean => areOne(step.service, service);
@@ -47,6 +49,11 @@ export function neglectedSources(
     );
   });
   return [...new Set(left.map(sourceNameOf))];
+}
+
+/** As a pass names one of those. */
+export function neglectText(source: string, { fault }: FaultPoint): string {
+  return `new work on ${source} after ${fault} (it got messages, and finished none)`;
 }
 
 /** The sources that `recoverWithin` did not cover at some points, since only others gave work there. */

@@ -31,6 +31,8 @@ export interface Watched {
   /** The subject without its ids. */
   readonly kindOf: (subject: string) => string;
   readonly isSubscribed: (step: Step) => boolean;
+  /** Whether this is the last step of a consumer for a single job, and the test has no message left for such a one. */
+  readonly isUsedUp: (step: TimedStep) => boolean;
   /** Whether the test or the subject itself says so. */
   readonly isHeartbeat: (output: Source) => boolean;
   /** Whether it has come only with the start of its service. */
@@ -59,8 +61,10 @@ export class Recovery {
   /** The fault has begun. */
   begin(): void {
     this.#hasBegun = true;
-    for (const source of this.#sources.values())
+    for (const source of this.#sources.values()) {
       source.isLive = this.#watched.isSubscribed(source.last);
+      source.isSpent = !source.isLive && this.#watched.isUsedUp(source.last);
+    }
   }
 
   end(endedMs: number): void {
@@ -100,6 +104,12 @@ export class Recovery {
   /** Those of them that a service without sources publishes. */
   get idleKinds(): string[] {
     return this.#idle().flatMap(({ name, last }) => (last.kind === 'publish' ? name : []));
+  }
+
+  /** Those that owe no work, since they had given all that the test has. */
+  get spentSources(): string[] {
+    const spent = this.#telling().filter((each) => each.isSpent && this.#isFinishing(each));
+    return spent.map(({ name }) => name);
   }
 
   /** The sources whose messages nothing finishes, so that only their arrival shows. */
@@ -233,7 +243,9 @@ export class Recovery {
       const { name, last } = sources[0]!;
       const own = sources.filter(({ service }) => counts(service));
       const toMs = minOf(own.map((source) => this.#workedMsOf(source)));
-      const isDue = sources.some((each) => each.isLive || this.#isFinishing(each));
+      const isDue = sources.some(
+        (each) => each.isLive || (this.#isFinishing(each) && !each.isSpent),
+      );
       return isDue || toMs < Infinity ? { name, last, toMs } : [];
     });
   }
@@ -302,7 +314,16 @@ export class Recovery {
     if (!this.#sources.has(id) && this.#sources.size >= limit) return null;
     return getOrInsert(this.#sources, id, () => {
       const empty = { count: 0, last: step, isLive: this.#hasBegun, arrivals: [], finished: [] };
-      return { service, name, key, isOutput, varies: false, isStored: false, ...empty };
+      return {
+        service,
+        name,
+        key,
+        isOutput,
+        varies: false,
+        isStored: false,
+        isSpent: false,
+        ...empty,
+      };
     });
   }
 }

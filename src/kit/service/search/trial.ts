@@ -14,6 +14,7 @@ import { missedConsumers } from './missed-consumers.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { delaysRepeats, FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
+import { neglectText } from './idle-sources.js';
 import { missed, type Proof } from './injection.js';
 import { connectionsMet, sourcesMet } from './late-sources.js';
 import { tellingMet } from './telling-messages.js';
@@ -208,8 +209,9 @@ function proofOf(
         ? `new messages of ${name} after an outage`
         : `when a message of ${name} is done (no ack)`,
     );
-    for (const name of neglectedSources)
-      unseen.push(`new work on ${name} after ${point.fault} (it got messages, and finished none)`);
+    for (const name of needsWork ? recovery.spentSources : [])
+      unseen.push(`new messages of ${name} after an outage`);
+    for (const name of neglectedSources) unseen.push(neglectText(name, point));
     const { replacedConsumers, earlierConsumers } = parts.traffic;
     // A name that differs in each trial would give a line for each.
     for (const name of replacedConsumers)

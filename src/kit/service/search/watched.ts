@@ -1,5 +1,6 @@
 /** Says whose work shows the recovery from one fault. */
 import { isNamedHeartbeat } from '../heartbeats.js';
+import type { Step } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import { configIn, identityIn } from './consumers.js';
 import type { FaultPoint } from './fault-point.js';
@@ -9,6 +10,7 @@ import { withoutIds } from './sites.js';
 
 /**
  * @param hit  the instance that the fault has met; null: none yet
+ * @param earlier  the steps without a fault; null: not known
  * @internal
  */
 export function watchedIn(
@@ -16,6 +18,7 @@ export function watchedIn(
   { alone = false, othersAlone = false, together = false }: FaultPoint,
   isWatched: (service: Service) => boolean,
   hit: () => Service | null,
+  earlier: readonly Step[] | null = null,
 ): Watched {
   const found = (name: string): Service | undefined =>
     target.services.find((each) => each.name === name);
@@ -61,6 +64,18 @@ export function watchedIn(
       return `${identityIn(traffic, step)} ${configIn(traffic, step)['ack_policy'] === 'none'}`;
     },
     kindOf: (subject) => withoutIds(subject, target.parts.traffic.kindNames),
+    isUsedUp: ({ service, stream, consumer, atMs }) => {
+      const { traffic } = target.parts;
+      const { steps, earlierDurables, readyMs } = traffic;
+      if (earlier === null || consumer === undefined || earlierDurables.has(consumer)) return false;
+      const isOfStart = atMs <= (readyMs.get(service) ?? 0);
+      if (!isOfStart && !traffic.stream(stream!).consumer(consumer).isDeleted) return false;
+      const isAlike = (step: Step): boolean =>
+        step.kind === 'delivery' && step.stream === stream && !earlierDurables.has(step.consumer!);
+      const seqsIn = (own: readonly Step[]): Set<number | undefined> =>
+        new Set(own.filter(isAlike).map(({ seq }) => seq));
+      return seqsIn(steps).size >= seqsIn(earlier).size;
+    },
     isSubscribed: ({ service, consumer }) =>
       consumer === undefined ||
       named(service).proxies.observer.consuming.some((each) => each.consumer === consumer),

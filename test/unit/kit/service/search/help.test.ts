@@ -15,6 +15,7 @@ function excuseOf(messages: readonly Handled[], failedPublishes: object[] = []):
     isBeside: () => false,
     consumerOf: () => '',
     isSubscribed: () => true,
+    isUsedUp: () => false,
     isHeartbeat: () => false,
     isGreeting: () => false,
     kindOf: withoutIds,

@@ -23,6 +23,7 @@ it.each<[string, now: TimedStep[], earlier: TimedStep[], string[]]>([
   ['gave one to another service', [RIVAL[0]!], [DELIVERY, ACK], []],
   ['had one with a new body', [{ ...DELIVERY, label: 'new' }], [DELIVERY, ACK], ['IN']],
   ['had a new one, and always refuses some', [{ ...DELIVERY, label: 'new' }], [DELIVERY, NAK], []],
+  ['had one that asks for no reply', [{ ...DELIVERY, kind: 'message' }], [DELIVERY, ACK], []],
   ['had one too late', [{ ...DELIVERY, atMs: 101 }], [DELIVERY, ACK], []],
   ['had one that is always refused', [DELIVERY, NAK], [DELIVERY, NAK], []],
   [

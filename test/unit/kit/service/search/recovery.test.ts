@@ -29,6 +29,7 @@ function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> 
     isBeside: () => false,
     consumerOf: ({ consumer = '' }) => consumer,
     isSubscribed: () => true,
+    isUsedUp: () => false,
     isHeartbeat: () => false,
     isGreeting: () => false,
     kindOf: withoutIds,
@@ -76,6 +77,19 @@ it.each([
   const [before, after] = [0, 1_100].map((atMs) => [...handled(atMs, atMs + 9), ...heard(atMs)]);
   expect(watch(before!, after!, rules).idleSources).toEqual(idle);
 });
+
+it.each([
+  [false, true, [], ['IN']],
+  [false, false, ['IN'], []],
+  [true, true, ['IN'], []],
+])(
+  'a consumer is subscribed (%s) and has had all its messages (%s)',
+  (isLive, isUsedUp, idle, spent) => {
+    const rules = { isSubscribed: () => isLive, isUsedUp: () => isUsedUp };
+    const { idleSources, spentSources } = watch(handled(0, 10), [], rules);
+    expect([idleSources, spentSources]).toEqual([idle, spent]);
+  },
+);
 
 it('a consumer that has never acknowledged still owes work after a delivery', () => {
   const steps = handled(1_100, 1_300);

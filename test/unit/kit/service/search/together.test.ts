@@ -18,6 +18,7 @@ it.each([
     isBeside: () => false,
     consumerOf: ({ consumer = '' }) => consumer,
     isSubscribed: () => true,
+    isUsedUp: () => false,
     isHeartbeat: () => false,
     isGreeting: () => false,
     kindOf: withoutIds,
