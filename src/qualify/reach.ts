@@ -2,7 +2,7 @@
 import { countsBy, maxOf, minOf, sumOf } from '../base/collections.js';
 import { discardsOld } from '../verify/retention.js';
 import { hasSources, originsOf } from './config.js';
-import { bytesOf, type Published } from './ledger.js';
+import { bytesOf, TTL_HEADER, type Published } from './ledger.js';
 import {
   CLOCK_SLACK_MS,
   MARKER_BYTES,
@@ -20,6 +20,13 @@ export function mayHaveAged(periods: readonly LimitPeriod[], sent: readonly Publ
   );
 }
 
+/** Whether it can have expired while the stream wrote delete markers. */
+export function mayLeaveMarker(periods: readonly LimitPeriod[], message: Published): boolean {
+  const writing = periods.filter(writesMarkers);
+  const hasTtl = message.headers?.[TTL_HEADER] !== undefined;
+  return writing.length > 0 && (hasTtl || mayHaveAged(writing, [message]));
+}
+
 /** As far as they have gone by this time. */
 export function periodsUntil(periods: readonly LimitPeriod[], atMs: number): LimitPeriod[] {
   return periods
@@ -27,12 +34,17 @@ export function periodsUntil(periods: readonly LimitPeriod[], atMs: number): Lim
     .map((each) => ({ ...each, untilMs: Math.min(each.untilMs, atMs) }));
 }
 
-/** By any limit but `max_age`. What was sent after a limit was replaced does not count toward it. */
+/**
+ * By any limit but `max_age`. What was sent after a limit was replaced does not count toward it.
+ *
+ * @param isMarked  whether a delete marker can follow a message. By default any can in a copy, whose origins are not known.
+ */
 export function mayHaveOverflowed(
   periods: readonly LimitPeriod[],
   sent: readonly Published[],
   subjectOf: (message: Published) => string | null,
-  hasMarkers = periods.some(writesMarkers),
+  isMarked = (message: Published): boolean =>
+    originsOf(periods[0]!.facts.config).length > 0 || mayLeaveMarker(periods, message),
 ): boolean {
   const exceeds = (used: number, limit: number): boolean => limit > 0 && used > limit;
   return periods.some((period) => {
@@ -42,9 +54,7 @@ export function mayHaveOverflowed(
     const recordOf = hasSources(facts.config)
       ? recordBytesIn(period, subjectOf)
       : (each: Published): number => bytesOf(each, subjectOf(each)) + RECORD_BYTES.file;
-    // A copy may get the markers of its origin.
-    const marker = hasMarkers || originsOf(facts.config).length > 0 ? MARKER_BYTES : 0;
-    const bytes = sumOf(met, (each) => recordOf(each) + marker);
+    const bytes = sumOf(met, (each) => recordOf(each) + (isMarked(each) ? MARKER_BYTES : 0));
     return (
       exceeds(maxOf(countsBy(met, subjectOf).values()), facts.maxPerSubject) ||
       (discardsOld(facts) &&
@@ -61,7 +71,7 @@ export function filledWithMarkersMs(
 ): number {
   const filled = periods.filter((each) => {
     const facts = { ...each.facts, maxPerSubject: 0, maxMessages: each.facts.maxMessages / 2 };
-    return mayHaveOverflowed([{ ...each, facts }], sent, subjectOf, true);
+    return mayHaveOverflowed([{ ...each, facts }], sent, subjectOf, () => true);
   });
   return minOf(filled.map(({ fromMs }) => fromMs));
 }

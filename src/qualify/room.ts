@@ -159,6 +159,12 @@ export class Room {
     return !this.mayBeFull && this.#stream.revisions.configs.every(takesLargest);
   }
 
+  /** Whether a copy can have met a message that it does not get past. */
+  get mayHaveBlocked(): boolean {
+    const selected = this.#stream.sent.filter((each) => this.#stream.subjectOf(each) !== null);
+    return !this.tookAll || this.tooLargeFromMs(selected) < Infinity;
+  }
+
   /** Whether it can have been full at any time. */
   get mayBeFull(): boolean {
     return this.fullFromMs < Infinity;
@@ -177,21 +183,27 @@ export class Room {
 
   /** From when on it can have lacked room for a message that was sent. Infinite: it cannot. */
   get fullFromMs(): number {
-    const { ledger, origin, subjectOf, hasMarkers } = this.#stream;
-    const ofEach = RECORD_BYTES.file + (hasMarkers ? MARKER_BYTES : 0);
+    const { ledger, origin, subjectOf, hasMarkers, isMarked } = this.#stream;
     const periods = this.#stream
       .periods(Infinity)
       .filter(({ facts }) => refusingLimits(facts.config).has(FULL));
     if (periods.length === 0) return Infinity;
     let fromMs = Infinity;
     let [messages, bytes] = [0, 0];
+    const counts = new Map<string, number>();
     for (const each of ledger.messages) {
       const subject = subjectOf(each);
       // A copy never gets what its origin has refused.
       if (subject === null || (origin !== null && this.#refused.has(each))) continue;
-      messages++;
-      bytes += bytesOf(each, subject) + ofEach;
-      const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
+      const markers = Number(hasMarkers && isMarked(each));
+      // A stream's own marker takes the place of a message, and a copied one may not.
+      const entries = origin === null ? 1 : 1 + markers;
+      messages += entries;
+      bytes += bytesOf(each, subject) + RECORD_BYTES.file + markers * MARKER_BYTES;
+      counts.set(subject, (counts.get(subject) ?? 0) + entries);
+      // A server counts a batch as if all its messages were on one subject.
+      const ofSubject = origin === null ? messages : counts.get(subject)!;
+      const usage = { messages, bytes, ofSubject, ofMessage: 0 };
       for (const period of periods.filter(
         ({ facts, untilMs }) => each.sentMs <= untilMs && mayRefuse(facts.config, usage),
       ))

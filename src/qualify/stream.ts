@@ -36,7 +36,6 @@ import {
   MARKER_HEADER,
   sizeAsRead,
   SOURCE_HEADER,
-  TTL_HEADER,
   type Found,
   type Identify,
   type Published,
@@ -51,7 +50,7 @@ import {
 import { Places, type PlaceRules } from './places.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
-import { mayHaveAged, mayHaveOverflowed } from './reach.js';
+import { mayHaveAged, mayHaveOverflowed, mayLeaveMarker } from './reach.js';
 import type { Filling } from './refill.js';
 import { Revisions } from './revisions.js';
 import { THOUSANDTHS, type Obstacle } from './symptoms.js';
@@ -236,11 +235,14 @@ export class TestedStream {
   /** Whether one can have been written by now. That takes a message which has expired. */
   get mayHoldMarkers(): boolean {
     if (!this.hasMarkers) return false;
-    const hasTtl = ({ headers }: Published): boolean => headers?.[TTL_HEADER] !== undefined;
-    return [this, ...this.origins].some(
-      (each) =>
-        each.markers.size > 0 || each.mayHaveMarkedByAge || each.ledger.messages.some(hasTtl),
-    );
+    const isRead = [this, ...this.origins].some(({ markers }) => markers.size > 0);
+    return isRead || this.sent.some(this.isMarked);
+  }
+
+  /** Tells whether a delete marker can have followed a message by now, here or in a stream that it copies. */
+  get isMarked(): (message: Published) => boolean {
+    const periods = [this, ...this.origins].flatMap((each) => each.periods(Date.now()));
+    return (message) => mayLeaveMarker(periods, message);
   }
 
   /** Whether its own `max_age` can have removed a message while it wrote markers. */
@@ -330,7 +332,8 @@ export class TestedStream {
 
   /** Whether one of its own limits can have removed a message so far. */
   get mayHaveReachedLimits(): boolean {
-    return this.mayHaveAged || mayHaveOverflowed(this.periods(Infinity), this.sent, this.subjectOf);
+    const { sent, subjectOf, isMarked } = this;
+    return this.mayHaveAged || mayHaveOverflowed(this.periods(Infinity), sent, subjectOf, isMarked);
   }
 
   get mayHaveAged(): boolean {

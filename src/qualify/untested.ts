@@ -65,6 +65,7 @@ const BLOCKS_OF_A_QUEUE = 'a backlog of several storage blocks';
 export const CHANGED_BLOCKS = 'changes to the full blocks';
 export const LATER_FILES = 'the files written after a restart';
 export const LIFTED = 'the later checks within the limits';
+export const BLOCKED_COPY = 'stalls of the copying within the limits';
 export const DEPARTED = 'the content of former replicas';
 export const EMPTIED = 'the counts and the gets';
 export const BACKLOG = 'a backlog through a fault';
@@ -150,6 +151,7 @@ const REMARKS = new Map([
   [NEW_LEADER, ' (in the stream or a consumer, none needed old servers to the end of a wait)'],
   [OLD_LEADER, ' (in the stream or a consumer, none needed new servers to the end of a wait)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
+  [BLOCKED_COPY, ' (they can have refused a message)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
   [FOLLOWERS_BACKLOG, ' (their counts included other messages)'],

@@ -133,8 +133,8 @@ export class ConsumerProbes {
       pendingLimits: limits,
       maxDeliver,
       limitsDeliveries,
-      lifeMs,
     } = this.#settings;
+    const lifeMs = this.#settings.lifeMs(Date.now(), Infinity);
     const pendingMs = Math.min(limitsDeliveries ? waitMs : Infinity, lifeMs);
     const rules = { limit: maxOf(limits), room: minOf(limits), maxDeliver, waitMs, pendingMs };
     // A message that is used up has to give up its room.

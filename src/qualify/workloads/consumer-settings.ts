@@ -5,7 +5,7 @@ import { listOf, numberOf, objectOf, type Json } from '../../base/json.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { limitOf } from '../config.js';
 import type { Published } from '../ledger.js';
-import { CLOCK_SLACK_MS } from '../limits.js';
+import { CLOCK_SLACK_MS, configsIn } from '../limits.js';
 import { drawConsumerChanges, type Extent } from './consumer-changes.js';
 import {
   DELIVERIES_UNREACHED,
@@ -137,10 +137,13 @@ export class ConsumerSettings {
     return limitOf(numberOf(own['max_ack_pending']) === 0 ? inherited : own, 'max_ack_pending');
   }
 
-  /** How long after its publish a message cannot have expired. */
-  get lifeMs(): number {
-    return minOf(
-      this.#context.configs().map((each) => limitOf(each, 'max_age') / 1e6 - CLOCK_SLACK_MS),
-    );
+  /** How long after its publish a message cannot have expired, by the limits between these times. */
+  lifeMs(fromMs: number, untilMs: number): number {
+    const livesIn = (configs: readonly Json[]): number[] =>
+      configs.map((each) => limitOf(each, 'max_age') / 1e6 - CLOCK_SLACK_MS);
+    const all = livesIn(this.#context.configs());
+    // A worker asks for each open message, and most streams keep their age.
+    if (new Set(all).size === 1) return all[0]!;
+    return minOf(livesIn(configsIn(this.#context.periods(), fromMs - CLOCK_SLACK_MS, untilMs)));
   }
 }

@@ -28,14 +28,17 @@ export class OpenMessages {
 
   /** Call it with each first delivery. */
   add(message: Published, seq: number, atMs: number): void {
-    if (this.#suspects.length === SUSPECTS_MAX) return;
-    if (this.#open.size >= this.#limit) {
-      for (const [each, own] of this.#open)
-        if (!this.#stays(each, own, atMs)) this.#open.delete(each);
-      const open = [...this.#open].filter(([, own]) => own < seq);
-      if (open.length >= this.#limit) this.#suspects.push({ atMs, open });
-    }
-    this.#open.set(message, seq);
+    this.pass(seq, atMs);
+    if (this.#suspects.length < SUSPECTS_MAX) this.#open.set(message, seq);
+  }
+
+  /** Call it with each delivery of a delete marker, which needs room too but is acknowledged at once. */
+  pass(seq: number, atMs: number): void {
+    if (this.#suspects.length === SUSPECTS_MAX || this.#open.size < this.#limit) return;
+    for (const [each, own] of this.#open)
+      if (!this.#stays(each, own, atMs)) this.#open.delete(each);
+    const open = [...this.#open].filter(([, own]) => own < seq);
+    if (open.length >= this.#limit) this.#suspects.push({ atMs, open });
   }
 
   /** The worker sends an acknowledgement. */

@@ -103,6 +103,7 @@ export class Worker {
     const found = identify(foundInDelivery(delivery));
     const message = selects(this.settings.plan, delivery.subject) ? found : null;
     if (message === null) this.deliveries.foreign++;
+    if (message === undefined) this.#openMessages.pass(delivery.seq, Date.now());
     if (message === null || message === undefined)
       return void delivery.ack().then((isConfirmed) => {
         if (isConfirmed && message === undefined) this.deliveries.markers++;
@@ -261,7 +262,7 @@ export class Worker {
     const ageMs = atMs - message.sentMs;
     const lostMax = 1 + Math.floor(ageMs / (this.settings.shortestWaitMs / 2));
     return (
-      ageMs < this.settings.lifeMs &&
+      ageMs < this.settings.lifeMs(message.sentMs, atMs) &&
       atMs < this.#context.releasedMs(seq, message) &&
       (!this.settings.limitsDeliveries || this.left(message) > lostMax)
     );

@@ -18,14 +18,24 @@ it.each<[Json, boolean]>([
   [{ max_bytes: 2 ** 20 }, false],
   [{ max_bytes: 1_400 }, false],
   [{ max_bytes: 1_200 }, true],
-  [{ max_bytes: 1_400, subject_delete_marker_ttl: 1e9 }, true],
-  [{ max_bytes: 7_000, subject_delete_marker_ttl: 1e9 }, false],
+  [{ max_bytes: 1_400, subject_delete_marker_ttl: 1e9, max_age: 3_600e9 }, false],
   [{ max_msgs_per_subject: 5 }, false],
   [{ max_msgs_per_subject: 4 }, true],
 ])('%j can have removed one: %s', (limits, can) => {
   const periods = [{ facts: factsOfConfig({ name: 'S', ...limits }), fromMs: 0, untilMs: 30_000 }];
   const hasOverflowed = mayHaveOverflowed(periods, SENT, ({ subject }) => subject);
   expect(mayHaveAged(periods, SENT) || hasOverflowed).toBe(can);
+});
+
+it.each([
+  [1_400, 30, true],
+  [2_000, 30, false],
+  [2_000, 20, true],
+  [7_000, 20, false],
+])('markers can fill %i bytes under a max_age of %i s: %s', (bytes, seconds, can) => {
+  const limits = { max_bytes: bytes, max_age: seconds * 1e9, subject_delete_marker_ttl: 1e9 };
+  const periods = [{ facts: factsOfConfig({ name: 'S', ...limits }), fromMs: 0, untilMs: 30_000 }];
+  expect(mayHaveOverflowed(periods, SENT, ({ subject }) => subject)).toBe(can);
 });
 
 it.each([

@@ -44,6 +44,31 @@ it.each([
 );
 
 it.each([
+  [{ max_bytes: 500 }, false, Infinity],
+  [{ max_bytes: 500 }, true, 0],
+  [{ max_msgs: 4 }, true, 2],
+  [{ max_msgs_per_subject: 2, discard_new_per_subject: true }, false, Infinity],
+  [{ max_msgs_per_subject: 1, discard_new_per_subject: true }, false, 2],
+])(
+  'a mirror with %j, whose messages can be marked (%s), is full from %d ms on',
+  (limits, isMarked, fromMs) => {
+    const ledger = new Ledger(0);
+    for (const [atMs, subject] of ['a', 'b', 'a', 'b'].entries()) ledger.add(subject, 16, atMs);
+    const config = { discard: 'new', ...limits };
+    const stream = {
+      ledger,
+      periods: () => [{ facts: { config }, fromMs: 0, untilMs: Infinity }],
+      origin: {},
+      hasMarkers: true,
+      isMarked: () => isMarked,
+      publisher: { refused: [] },
+      subjectOf: ({ subject }: Published) => subject,
+    };
+    expect(new Room(stream as unknown as TestedStream).fullFromMs).toBe(fromMs);
+  },
+);
+
+it.each([
   ['the two that came since its report fill it', [2], 1],
   ['only a stale report would be full with them', [2, 4], 0],
 ])('a stream of three messages refuses one, and %s', (_, lasts, count) => {

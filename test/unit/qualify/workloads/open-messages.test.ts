@@ -59,3 +59,13 @@ it('a loss, or a removal that becomes known later, excuses an excess', () => {
   isRemoved = true;
   expect(watch.excess(never, never)).toBeNull();
 });
+
+it.each([
+  [1, { limit: 1, pending: 2 }],
+  [2, null],
+])('a delete marker follows one open message under a limit of %i', (limit, excess) => {
+  const watch = new OpenMessages(limit, () => true);
+  watch.add(new Ledger(0).add('a', 16, 0), 1, 0);
+  for (const seq of [2, 3]) watch.pass(seq, 0);
+  expect(watch.excess(never, never)).toEqual(excess);
+});
