@@ -16,6 +16,8 @@ import { filledWithMarkersMs } from './reach.js';
 import { countBelow, goneAt, type Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
+import { DUE_MARKERS } from './untested.js';
+import { MARKER_EXPIRY } from './workloads/time-to-live.js';
 
 /** A new leader can repeat a marker, so only this many further ones on a subject count. */
 const REPEATS_MIN = 2;
@@ -96,6 +98,15 @@ export function missingMarkers(
     const text = `${server} has emptied ${counted(amount, 'subject')} by max_age without a delete marker`;
     return { symptom: 'lost', amount, parts: ['markers'], text };
   });
+}
+
+/** A fault can excuse each missing marker. And the `max_age` that brings markers also removes one whose own time fails. */
+export function untestedMarkers(
+  stream: Pick<TestedStream, 'markers' | 'mayHaveMarkedByAge' | 'workloads'>,
+): string[] {
+  if (!stream.mayHaveMarkedByAge) return [];
+  if (stream.markers.size === 0) return [DUE_MARKERS];
+  return stream.workloads.has('timeToLive') ? [] : [MARKER_EXPIRY];
 }
 
 /** A later update cannot matter to a message. An earlier, higher `max_age` can, through the timer that it has set. */

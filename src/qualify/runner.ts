@@ -28,6 +28,7 @@ import { Blocks } from './blocks.js';
 import { untestedInCalms } from './calms.js';
 import type { Created } from './defaults.js';
 import { Disturbances } from './disturbances.js';
+import { untestedMarkers } from './due-markers.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { causesIn } from './findings.js';
@@ -249,6 +250,7 @@ export class Runner {
       for (const client of own) pushAll(untested, client.untested ?? []);
     await inTurns([...streams.values()], (stream) => {
       pushAll(stream.untested, untestedInCalms(stream, disturbances));
+      pushAll(stream.untested, untestedMarkers(stream));
       // What workloads have removed says nothing about them.
       if (removesMessages({ facts: factsOfConfig(stream.config) }) && !stream.mayHaveReachedLimits)
         stream.untested.push(UNREACHED_LIMITS);

@@ -66,6 +66,7 @@ export const CHANGED_BLOCKS = 'changes to the full blocks';
 export const LATER_FILES = 'the files written after a restart';
 export const LIFTED = 'the later checks within the limits';
 export const BLOCKED_COPY = 'stalls of the copying within the limits';
+export const DUE_MARKERS = 'the writing of delete markers';
 export const DEPARTED = 'the content of former replicas';
 export const EMPTIED = 'the counts and the gets';
 export const BACKLOG = 'a backlog through a fault';
@@ -152,6 +153,7 @@ const REMARKS = new Map([
   [OLD_LEADER, ' (in the stream or a consumer, none needed new servers to the end of a wait)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [BLOCKED_COPY, ' (they can have refused a message)'],
+  [DUE_MARKERS, ' (messages can have expired, but no marker was read)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
   [FOLLOWERS_BACKLOG, ' (their counts included other messages)'],
@@ -224,6 +226,7 @@ const EXCUSED = [
 const CHECKS: readonly string[] = [
   ...Object.values(SKIPPABLE),
   MARKER_EXPIRY,
+  DUE_MARKERS,
   MIXED_KINDS,
   NEW_LEADER,
   OLD_LEADER,

@@ -1,7 +1,12 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
-import { endlessMarkers, falseMarkers, missingMarkers } from '../../../src/qualify/due-markers.js';
+import {
+  endlessMarkers,
+  falseMarkers,
+  missingMarkers,
+  untestedMarkers,
+} from '../../../src/qualify/due-markers.js';
 import { Ledger } from '../../../src/qualify/ledger.js';
 import { Places } from '../../../src/qualify/places.js';
 
@@ -157,3 +162,16 @@ it.each([
   );
   expect(found.map(({ amount }) => amount)).toEqual(missing);
 });
+
+it.each([
+  [false, 0, [], []],
+  [true, 0, [], ['the writing of delete markers']],
+  [true, 1, [], ['the expiry of delete markers']],
+  [true, 1, ['timeToLive'], []],
+])(
+  'if markers can have come (%s), and %i were read with the workloads %j',
+  (can, size, own, topics) => {
+    const stream = { mayHaveMarkedByAge: can, markers: { size }, workloads: new Set(own) };
+    expect(untestedMarkers(stream as never)).toEqual(topics);
+  },
+);
