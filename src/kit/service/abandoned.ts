@@ -7,7 +7,7 @@ import { MET, type Look } from '../../testbed/until.js';
 import { auditConsumer } from './acknowledgements.js';
 import type { DrainOptions } from './consumer.js';
 import { sequencesText } from './records.js';
-import { isReliedOn } from './search/consumers.js';
+import { actsAsDurable, isReliedOn } from './search/consumers.js';
 import type { TestParts } from './test-parts.js';
 
 interface Abandoned extends ListedConsumer {
@@ -58,7 +58,7 @@ async function untouched(
 
 /**
  * Durable ones, or those that act as such, that were used and deleted, and a service's last one on
- * a stream that has no active consumer, unless the service only looked at the stream.
+ * a stream that has no active consumer, unless the service only looked at the stream. Notes those that were replaced.
  */
 async function findAbandoned(
   active: readonly ListedConsumer[],
@@ -96,7 +96,13 @@ async function findAbandoned(
     // One that the trial without a fault deleted too was for a single job.
     const wasKept = (each: ListedConsumer): boolean =>
       isDurable(each) ||
-      (traffic.earlierDurables.has(each.name) && isReliedOn(each, traffic, true));
+      (traffic.earlierDurables.has(`${stream}.${each.name}`) && isReliedOn(each, traffic, true));
+    const isReplaced = (each: ListedConsumer): boolean =>
+      !isDurable(each) &&
+      actsAsDurable(each, traffic.earlierConsumers) &&
+      !isReliedOn(each, traffic, true);
+    for (const { name } of known.filter((each) => !names.includes(each.name) && isReplaced(each)))
+      traffic.replacedConsumers.add(name);
     return known.filter(
       (each) => each === last || (each.isUsed && !names.includes(each.name) && wasKept(each)),
     );

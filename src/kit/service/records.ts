@@ -3,7 +3,7 @@
  * The record keeps a message after the stream has removed it.
  */
 import { getOrInsert, setBounded } from '../../base/collections.js';
-import { numberOf, objectOf, type Json } from '../../base/json.js';
+import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { groupedRange } from '../../base/text.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import { timestamp } from './clock.js';
@@ -79,11 +79,12 @@ export class StreamRecord {
     this.#entries.set(seq, { message, source });
   }
 
-  #startOf({ config, delivered }: Json): number {
-    const { deliver_policy: policy, opt_start_seq: seq } = objectOf(config);
+  #startOf({ config, delivered, created }: Json): number {
+    const { deliver_policy: policy, opt_start_seq: seq, opt_start_time: time } = objectOf(config);
     if (policy === 'all') return 1;
     if (policy === 'by_start_sequence') return numberOf(seq);
-    if (policy !== 'new' && policy !== 'last') return Infinity;
+    const isPast = Date.parse(textOf(time)) <= Date.parse(textOf(created));
+    if (policy !== 'new' && policy !== 'last' && !isPast) return Infinity;
     return Math.max(this.#last, numberOf(objectOf(delivered)['stream_seq'])) + 1;
   }
 }
@@ -148,6 +149,8 @@ export class ConsumerRecord {
   isDeleted = false;
   /** By instance. */
   readonly uses = new Map<string, Use>();
+  /** Those of the refused ones that the server has given up, so that it ignores an ack. */
+  readonly #terminated = new IntervalSet();
   /** Until the client acknowledges or terminates the message. */
   readonly #holders = new Map<number, Holder>();
   readonly #timers = new Map<number, Timer>();
@@ -175,6 +178,7 @@ export class ConsumerRecord {
   addDelivery({ seq, attempt }: Pick<Delivery, 'seq' | 'attempt'>, to: Holder): void {
     this.delivered.add(seq, seq);
     this.refused.remove(seq, seq);
+    this.#terminated.remove(seq, seq);
     this.hastened.remove(seq, seq);
     this.#holders.set(seq, to);
     this.addAttempt({ seq, attempt });
@@ -192,6 +196,8 @@ export class ConsumerRecord {
   }
 
   addAck(seq: number, kind: AckKind, delayMs: number): void {
+    if (this.#terminated.has(seq)) return;
+    if (kind === 'term') this.#terminated.add(seq, seq);
     if (kind === 'ack') this.acked.add(seq, seq);
     else this.refused.add(seq, seq);
     if (kind === 'nak') this.#hear(seq, 'nak', delayMs);

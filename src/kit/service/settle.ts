@@ -14,7 +14,7 @@ import { Heartbeats } from './heartbeats.js';
 import type { Traffic } from './proxy/traffic.js';
 import { Quiet, QUIET_MS } from './quiet.js';
 import { DEFAULT_ACK_WAIT_MS } from './records.js';
-import { actsAsDurable, isReliedOn } from './search/consumers.js';
+import { isReliedOn } from './search/consumers.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
 
@@ -164,20 +164,11 @@ async function lookAtConsumers(
   const used = checked.filter(({ info }) => objectOf(info['delivered'])['consumer_seq'] !== 0);
   const examined = used.length + traffic.steps.length + traffic.replies;
   const { outcome } = decideOn([{ unit: 'signs of work', required: 1, examined, violations: 0 }]);
-  if (outcome === 'passed') {
-    for (const { name } of all.filter((each) => !required.has(each) && isLeftBehind(each, traffic)))
-      traffic.replacedConsumers.add(name);
-    return MET;
-  }
+  if (outcome === 'passed') return MET;
   const advice = test.parts.isUnderFault()
     ? 'the fault may have stopped it before its first one'
     : 'compare its subjects and filters with those of the test';
   return { seen: `no service was seen to receive or send a message: ${advice}` };
-}
-
-function isLeftBehind(consumer: ListedConsumer, { earlierConsumers }: Traffic): boolean {
-  const { num_pending: waiting, num_ack_pending: open } = consumer.info;
-  return actsAsDurable(consumer, earlierConsumers) && numberOf(waiting) + numberOf(open) > 0;
 }
 
 /** A client that fetches has no pull request waiting while it works. One that only looks never acknowledges. */

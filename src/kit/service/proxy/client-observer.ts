@@ -187,6 +187,11 @@ export class ClientObserver implements ConnectionObserver {
     };
   }
 
+  /** Whether both have joined one queue group on this subject. */
+  sharesQueueWith(other: ClientObserver, subject: string): boolean {
+    return [...this.#queues].some(([key, own]) => own === subject && other.#queues.has(key));
+  }
+
   /** Whether it has ever pulled or joined a queue group. */
   get canShareWork(): boolean {
     return this.#pulled.size + this.#queues.size > 0;

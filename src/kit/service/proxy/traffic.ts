@@ -136,7 +136,7 @@ export class Traffic {
   quietMs: number | null = null;
   /** The consumers that those calls did not wait for. */
   readonly ignoredConsumers = new Set<string>();
-  /** Those that still had messages, but whose service had gone on to another name. */
+  /** Those that they did not wait for, since their service had gone on to another name. */
   readonly replacedConsumers = new Set<string>();
   /** When the latest of them returned. */
   settledMs = 0;
@@ -155,7 +155,7 @@ export class Traffic {
   readonly sentAs = new Map<string, number>();
   /** The consumers that delivered in the trial without a fault, or were durable; null: there was none before. */
   earlierConsumers: ReadonlySet<string> | null = null;
-  /** Those of them that were durable or acted so, and were there at a `settled()` or at its end. */
+  /** As `STREAM.name`: those of them that were durable or acted so, and were there at a `settled()` or at its end. */
   readonly earlierDurables = new Set<string>();
   /** The tokens with a number that were names of kinds in that trial. */
   kindNames: ReadonlySet<string> = new Set();

@@ -139,7 +139,7 @@ export class ArmedFault {
         point,
         (service) => this.#trigger.isWatched(service),
         () => this.#hit?.service ?? null,
-        expected?.services.flatMap(({ steps }) => steps),
+        expected?.services,
       ),
     );
     this.#help = new Help({
@@ -156,10 +156,11 @@ export class ArmedFault {
     const steps = expected?.services.flatMap((each) => each.steps);
     if (expected !== null) {
       traffic.kindNames = kindNamesOf(expected);
-      for (const name of expected.streams.flatMap(({ durables }) => durables))
-        traffic.earlierDurables.add(name);
+      for (const { name, durables } of expected.streams)
+        for (const durable of durables) traffic.earlierDurables.add(`${name}.${durable}`);
       const delivering = steps!.flatMap(({ consumer }) => consumer ?? []);
-      traffic.earlierConsumers = new Set([...delivering, ...traffic.earlierDurables]);
+      const durables = expected.streams.flatMap((each) => each.durables);
+      traffic.earlierConsumers = new Set([...delivering, ...durables]);
     }
     for (const { stream, handling } of steps ?? [])
       if (stream !== undefined && handling !== undefined) traffic.answeredStreams.add(stream);

@@ -1,5 +1,5 @@
 /** A source that gives no work after a fault may just have had none. These tell when it had, and name the others. */
-import { countsBy, groupBy } from '../../../base/collections.js';
+import { countsBy } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
@@ -8,13 +8,13 @@ import { isFinish, sourceNameOf, type Recovery } from './recovery.js';
 import type { TrialRun } from './trial.js';
 
 /**
- * The idle sources that delivered a message after the fault which their service did not finish.
+ * The idle sources that delivered a message after the fault which neither their instance finished, nor one that shares them.
  *
  * @param earlier  the steps without a fault, where a message may stay unfinished by design
  * @param untilMs  later messages do not count
  */
 export function neglectedSources(
-  { idleSteps, endedMs, areOne }: Pick<Recovery, 'idleSteps' | 'endedMs' | 'areOne'>,
+  { idleSteps, endedMs, mayTake }: Pick<Recovery, 'idleSteps' | 'endedMs' | 'mayTake'>,
   steps: readonly TimedStep[],
   earlier: readonly TimedStep[],
   untilMs = Infinity,
@@ -33,11 +33,11 @@ export function neglectedSources(
     // A core message without a reply subject asks for no answer.
     return inputsIn(own).filter((step) => step.kind !== 'message' && !finished.has(keyOf(step)));
   };
-  const left = [...groupBy(idleSteps, ({ service }) => service)].flatMap(([service, idle]) => {
-    const isOwn = (step: Step): boolean => areOne(step.service, service);
-    const keys = new Set(idle.map(sourceKey));
+  const left = idleSteps.flatMap((idle) => {
+    const isOwn = ({ service }: Step): boolean => mayTake(service, idle);
     const later = steps.filter(
-      (step) => step.atMs >= endedMs && !step.isLost && keys.has(sourceKey(step)) && isOwn(step),
+      (step) =>
+        step.atMs >= endedMs && !step.isLost && sourceKey(step) === sourceKey(idle) && isOwn(step),
     );
     const usual = earlier.filter(isOwn);
     const wasFinished = new Set(usual.filter(isFinish).map(keyOf));

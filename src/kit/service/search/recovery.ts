@@ -20,8 +20,8 @@ const SOURCES_MAX = 1_000;
 export interface Watched {
   /** The instances whose work is one: the result is the same for all of them; null: it is not watched. */
   readonly teamOf: (service: string) => string | null;
-  /** Whether these are instances of one service, or share their work. Others may listen to the same and never answer. */
-  readonly areOne: (service: string, other: string) => boolean;
+  /** Whether this instance could get that very message, and not just a copy of its own. */
+  readonly mayTake: (service: string, step: Step) => boolean;
   /** Whether the work of this instance counts for its team. */
   readonly counts: (service: string) => boolean;
   /** Whether no instance that counts listens where this step's request or core message came. */
@@ -31,8 +31,8 @@ export interface Watched {
   /** The subject without its ids. */
   readonly kindOf: (subject: string) => string;
   readonly isSubscribed: (step: Step) => boolean;
-  /** Whether this is the last step of a consumer for a single job, and the test has no message left for such a one. */
-  readonly isUsedUp: (step: TimedStep) => boolean;
+  /** Whether the test has no message left for its source. */
+  readonly isUsedUp: (step: Step) => boolean;
   /** Whether the test or the subject itself says so. */
   readonly isHeartbeat: (output: Source) => boolean;
   /** Whether it has come only with the start of its service. */
@@ -61,14 +61,17 @@ export class Recovery {
   /** The fault has begun. */
   begin(): void {
     this.#hasBegun = true;
-    for (const source of this.#sources.values()) {
+    for (const source of this.#sources.values())
       source.isLive = this.#watched.isSubscribed(source.last);
-      source.isSpent = !source.isLive && this.#watched.isUsedUp(source.last);
-    }
   }
 
   end(endedMs: number): void {
     this.#endedMs = endedMs;
+    for (const source of this.#sources.values())
+      source.isSpent =
+        this.#isFinishing(source) &&
+        source.arrivals.every(({ fromMs }) => fromMs < endedMs) &&
+        this.#watched.isUsedUp(source.last);
   }
 
   add(step: TimedStep): void {
@@ -82,13 +85,14 @@ export class Recovery {
     source.last = step;
     if (isEnd) getOrInsert(this.#finishers, source.key, () => new Set()).add(source.service);
     else source.count++;
+    source.isSpent &&= isEnd;
     if (!this.#hasBegun) return;
     if (!isEnd) this.#keep(source.arrivals, { fromMs: atMs, toMs: atMs });
     else this.#keep(source.finished, { fromMs: handling!.receivedMs, toMs: atMs });
   }
 
-  get areOne(): Watched['areOne'] {
-    return this.#watched.areOne;
+  get mayTake(): Watched['mayTake'] {
+    return this.#watched.mayTake;
   }
 
   /** The streams and subjects that gave work before the end of the fault, but none later. */
@@ -108,8 +112,7 @@ export class Recovery {
 
   /** Those that owe no work, since they had given all that the test has. */
   get spentSources(): string[] {
-    const spent = this.#telling().filter((each) => each.isSpent && this.#isFinishing(each));
-    return spent.map(({ name }) => name);
+    return this.#telling().flatMap(({ name, isSpent }) => (isSpent ? name : []));
   }
 
   /** The sources whose messages nothing finishes, so that only their arrival shows. */
@@ -240,11 +243,14 @@ export class Recovery {
       if (team !== null) getOrInsert(shared, `${team} ${source.key}`, () => []).push(source);
     }
     return [...shared.values()].flatMap((sources) => {
-      const { name, last } = sources[0]!;
-      const own = sources.filter(({ service }) => counts(service));
+      const counted = sources.filter(({ service }) => counts(service));
+      // An instance that only listens must not stand in for one that answers.
+      const finishing = counted.filter((each) => this.#isFinishing(each));
+      const own = finishing.length > 0 ? finishing : counted;
+      const { name, last } = own[0] ?? sources[0]!;
       const toMs = minOf(own.map((source) => this.#workedMsOf(source)));
       const isDue = sources.some(
-        (each) => each.isLive || (this.#isFinishing(each) && !each.isSpent),
+        (each) => !each.isSpent && (each.isLive || this.#isFinishing(each)),
       );
       return isDue || toMs < Infinity ? { name, last, toMs } : [];
     });
@@ -285,11 +291,9 @@ export class Recovery {
     return one === other || (teamOf(one) !== null && teamOf(one) === teamOf(other));
   }
 
-  /** Whether its service has finished any of its messages. */
-  #isFinishing({ key, service }: Source): boolean {
-    return [...(this.#finishers.get(key) ?? [])].some((each) =>
-      this.#watched.areOne(each, service),
-    );
+  /** Whether its instance has finished any of its messages, or one that shares them has. */
+  #isFinishing({ key, last }: Source): boolean {
+    return [...(this.#finishers.get(key) ?? [])].some((each) => this.#watched.mayTake(each, last));
   }
 
   #signsOf(source: Source): Sign[] {

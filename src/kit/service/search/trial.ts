@@ -216,7 +216,7 @@ function proofOf(
     // A name that differs in each trial would give a line for each.
     for (const name of replacedConsumers)
       unseen.push(
-        `the messages left in ${earlierConsumers?.has(name) ? name : 'a consumer'} (its service went on to another name)`,
+        `whether messages were left in ${earlierConsumers?.has(name) ? name : 'a consumer'} (its service went on to another name)`,
       );
     for (const { name } of unpublishedKinds)
       unseen.push(`new work on ${name} after ${point.fault}`);

@@ -17,7 +17,7 @@ export interface Source {
   last: TimedStep;
   /** False if the instance had left it when the fault began, as after one look at a bucket. */
   isLive: boolean;
-  /** Whether it had also had all that it has without a fault, so that no work can follow. */
+  /** Whether it had all its messages by the end of the fault, so that no work can follow. */
   isSpent: boolean;
   /** Whether its messages have differed in their subject or body. */
   varies: boolean;

@@ -1,5 +1,5 @@
 /** An ephemeral consumer has delivered one message and has expired. No answer has reached the server. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { lookAtAbandoned } from '../../../../src/kit/service/abandoned.js';
 import { ClientObserver } from '../../../../src/kit/service/proxy/client-observer.js';
 import { Connection } from '../../../../src/kit/service/proxy/connection.js';
@@ -28,4 +28,22 @@ it.each([
   expect(traffic.stream('IN').consumer('x7Kq2mPz').acked.count).toBe(0);
   if (isLeft) expect(look).toEqual(LEFT);
   else expect(look).not.toHaveProperty('seen');
+});
+
+it('notes a named consumer that is gone, and whose service went on to another', async () => {
+  const traffic = new Traffic();
+  const info = { config: { ack_policy: 'explicit', inactive_threshold: 600e9 } };
+  using clock = vi.spyOn(Date, 'now');
+  for (const [second, name] of ['worker-1', 'worker-2'].entries()) {
+    clock.mockReturnValue(1e12 + 1_000 * second);
+    traffic.stream('IN').addConsumer(name, info, true);
+    traffic.stream('IN').consumer(name).addUse('api', { isEnded: true });
+  }
+  const client = { ask: () => Promise.resolve(['IN']) };
+  await lookAtAbandoned(
+    [{ stream: 'IN', name: 'worker-2', info }],
+    { client, traffic } as never,
+    {},
+  );
+  expect([...traffic.replacedConsumers]).toEqual(['worker-1']);
 });

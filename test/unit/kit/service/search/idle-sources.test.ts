@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
+import type { Step, TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
 import {
   neglectedSources,
   untimedSources,
@@ -33,8 +33,8 @@ it.each<[string, now: TimedStep[], earlier: TimedStep[], string[]]>([
     [],
   ],
 ])('an idle source that %s', (_, steps, earlier, expected) => {
-  const areOne = (one: string, other: string): boolean => one === other;
-  const recovery = { idleSteps: [DELIVERY], endedMs: 10, areOne };
+  const mayTake = (one: string, { service }: Step): boolean => one === service;
+  const recovery = { idleSteps: [DELIVERY], endedMs: 10, mayTake };
   expect(neglectedSources(recovery, steps, earlier, 100)).toEqual(expected);
 });
 

@@ -24,7 +24,7 @@ const stored = (subject: string, seq: number, atMs: number): TimedStep[] => {
 function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> = {}): Recovery {
   const recovery = new Recovery({
     teamOf: () => 'shop',
-    areOne: () => true,
+    mayTake: () => true,
     counts: () => true,
     isBeside: () => false,
     consumerOf: ({ consumer = '' }) => consumer,
@@ -68,28 +68,31 @@ it.each([
 it.each([
   [true, ['IN']],
   [false, []],
-])('a listener owes the acks of another if both are one service (%s)', (isOne, idle) => {
+])('a listener owes the acks of another if they share their messages (%s)', (isOne, idle) => {
   const heard = (atMs: number): TimedStep[] => handled(atMs, atMs, 'audit').slice(0, 1);
   const rules: Partial<Watched> = {
     teamOf: (service) => service,
-    areOne: (one, other) => isOne || one === other,
+    mayTake: (one, { service }) => isOne || one === service,
   };
   const [before, after] = [0, 1_100].map((atMs) => [...handled(atMs, atMs + 9), ...heard(atMs)]);
   expect(watch(before!, after!, rules).idleSources).toEqual(idle);
 });
 
 it.each([
-  [false, true, [], ['IN']],
-  [false, false, ['IN'], []],
-  [true, true, ['IN'], []],
-])(
-  'a consumer is subscribed (%s) and has had all its messages (%s)',
-  (isLive, isUsedUp, idle, spent) => {
-    const rules = { isSubscribed: () => isLive, isUsedUp: () => isUsedUp };
-    const { idleSources, spentSources } = watch(handled(0, 10), [], rules);
-    expect([idleSources, spentSources]).toEqual([idle, spent]);
-  },
-);
+  [true, 0, [], ['IN']],
+  [false, 0, ['IN'], []],
+  [true, 1, ['IN'], []],
+])('a consumer has had all its messages (%s), and then gets %i', (isUsedUp, count, idle, spent) => {
+  const after = handled(1_100, 1_300).slice(0, count);
+  const { idleSources, spentSources } = watch(handled(0, 10), after, { isUsedUp: () => isUsedUp });
+  expect([idleSources, spentSources]).toEqual([idle, spent]);
+});
+
+it('an instance that only listens does not stand in for one that has stopped', () => {
+  const heard = (atMs: number): TimedStep[] => handled(atMs, atMs, 'standby').slice(0, 1);
+  const rules: Partial<Watched> = { mayTake: (one, { service }) => one === service };
+  expect(watch([...handled(0, 10), ...heard(0)], heard(1_100), rules).idleSources).toEqual(['IN']);
+});
 
 it('a consumer that has never acknowledged still owes work after a delivery', () => {
   const steps = handled(1_100, 1_300);

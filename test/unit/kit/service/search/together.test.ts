@@ -13,7 +13,7 @@ it.each([
 ])('after a fault of shop, the work of %s alone leaves %j', (worker, situations) => {
   const recovery = new Recovery({
     teamOf: () => 'shop',
-    areOne: () => true,
+    mayTake: () => true,
     counts: () => true,
     isBeside: () => false,
     consumerOf: ({ consumer = '' }) => consumer,

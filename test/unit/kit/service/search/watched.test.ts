@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { Traffic, type TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
+import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
+import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
+import { Traffic, type Step } from '../../../../../src/kit/service/proxy/traffic.js';
 import { watchedIn } from '../../../../../src/kit/service/search/watched.js';
 
 it.each([
@@ -11,7 +13,7 @@ it.each([
   const services = names.map((name) => ({ name, group: name.replace('-2', ''), proxies }));
   const point = { fault: 'partition', together } as const;
   const { teamOf } = watchedIn(
-    { services } as never,
+    { services, parts: {} } as never,
     point,
     () => true,
     () => null,
@@ -20,25 +22,21 @@ it.each([
 });
 
 it.each([
-  ['was read before ready', 'job', 5, false, 1, true],
-  ['was deleted', 'job', 20, true, 1, true],
-  ['may still be polled', 'job', 20, false, 1, false],
-  ['had another message without a fault', 'job', 5, true, 2, false],
-  ['is durable', 'books', 5, true, 1, false],
-])('whether a consumer that %s is used up', (_, consumer, atMs, isDeleted, count, expected) => {
-  const delivery = (seq: number): TimedStep =>
-    ({ service: 'api', kind: 'delivery', stream: 'IN', consumer, seq, atMs }) as TimedStep;
+  ['do workers', 'do workers', true],
+  ['do workers', 'do auditors', false],
+  ['do', 'do', false],
+])('whether a subscriber of "%s" may take a request for one of "%s"', (one, other, expected) => {
   const traffic = new Traffic();
-  traffic.steps.push(delivery(1));
-  traffic.readyMs.set('api', 10);
-  traffic.earlierDurables.add('books');
-  traffic.stream('IN').consumer(consumer).isDeleted = isDeleted;
-  const { isUsedUp } = watchedIn(
-    { parts: { traffic } } as never,
-    { fault: 'serverRestart' },
+  const services = [one, other].map((subscription, at) => {
+    const observer = new ClientObserver(traffic, `api-${at}`);
+    new Connection(observer, null, () => 0).there.write(`SUB ${subscription} 1\r\n`);
+    return { name: `api-${at}`, proxies: { observer } };
+  });
+  const { mayTake } = watchedIn(
+    { services, parts: { traffic } } as never,
+    { fault: 'partition' },
     () => true,
     () => null,
-    [1, 2].slice(0, count).map(delivery),
   );
-  expect(isUsedUp(delivery(1))).toBe(expected);
+  expect(mayTake('api-0', { service: 'api-1', subscription: 'do' } as Step)).toBe(expected);
 });

@@ -1,0 +1,24 @@
+/** The service is ready at 10 ms, and has had one message of its consumer in this trial. */
+import { expect, it } from 'vitest';
+import { Traffic, type TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
+import { isUsedUp } from '../../../../../src/kit/service/search/used-up.js';
+
+it.each<[string, consumer: string, timesMs: number[], signs: string, boolean]>([
+  ['is read only before ready', 'books', [5, 6], '', true],
+  ['was deleted', 'job', [20], 'deleted', true],
+  ['has the name of a durable of another stream', 'mail', [20], 'deleted', true],
+  ['is a durable that was deleted', 'books', [20], 'deleted', false],
+  ['an earlier point could leave a message', 'job', [20], '', false],
+  ['met the earliest point', 'job', [20], 'earliest', true],
+  ['has another message without a fault', 'job', [5, 20], 'earliest deleted', false],
+  ['has none without a fault', 'job', [], 'earliest', false],
+])('whether a consumer that %s is used up', (_, consumer, timesMs, signs, expected) => {
+  const delivery = (atMs: number, at = 0): TimedStep =>
+    ({ service: 'api', kind: 'delivery', stream: 'IN', consumer, seq: at + 1, atMs }) as TimedStep;
+  const traffic = new Traffic();
+  traffic.steps.push(delivery(20));
+  traffic.earlierDurables.add('IN.books').add('OUT.mail');
+  traffic.stream('IN').consumer(consumer).isDeleted = signs.includes('deleted');
+  const earlier = [{ steps: timesMs.map(delivery), readyMs: 10 }];
+  expect(isUsedUp(delivery(20), traffic, earlier, signs.includes('earliest'))).toBe(expected);
+});
