@@ -1,6 +1,7 @@
 /** lockstep's own connection to a test bed. It leaves a server that is down, frozen or partitioned. */
 import { LockstepError } from '../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../base/json.js';
+import { poll } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { Settings } from '../nats/connect/settings.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -8,6 +9,9 @@ import { unlessApiError } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { NatsCluster } from '../nats/servers/cluster.js';
 import type { NatsServer } from '../nats/servers/server.js';
+
+/** A deleted consumer can keep its name in the list for a moment. */
+const FOR_THE_NAMES = { withinMs: 1_000, everyMs: 50 };
 
 /** Runs a request on a connection. */
 export type AskAdmin = <T>(request: (admin: JetStreamAdmin) => Promise<T>) => Promise<T>;
@@ -83,24 +87,29 @@ export function filtersOf({ config }: Json): readonly string[] {
   return Array.isArray(several) ? several.map(textOf) : [textOf(one) || '>'];
 }
 
-/**
- * Every consumer in the account. It asks each one, because a list omits those without a leader.
- *
- * @param mayBeDeleted  leaves out one that is not found. A server that has just started also denies one that exists.
- */
-export async function listConsumers(
-  admin: JetStreamAdmin,
-  mayBeDeleted = false,
-): Promise<ListedConsumer[]> {
+/** Every consumer in the account. It asks each one, because a list omits those without a leader. */
+export async function listConsumers(admin: JetStreamAdmin): Promise<ListedConsumer[]> {
   const consumers: ListedConsumer[] = [];
   for (const stream of await admin.streamNames()) {
     for (const name of await admin.consumerNames(stream)) {
-      const asked = admin.consumerInfo(stream, name);
-      const info = await (mayBeDeleted ? unlessApiError(asked, API_ERROR.consumerNotFound) : asked);
+      const info = await infoUnlessGone(admin, stream, name);
       if (info !== null) consumers.push({ stream, name, info });
     }
   }
   return consumers;
+}
+
+/** One can be deleted or expire at any time. But a server that has just started also denies one that exists. */
+async function infoUnlessGone(
+  admin: JetStreamAdmin,
+  stream: string,
+  name: string,
+): Promise<Json | null> {
+  const look = async (): Promise<Json | null | 'denied'> =>
+    (await unlessApiError(admin.consumerInfo(stream, name), API_ERROR.consumerNotFound)) ??
+    ((await admin.consumerNames(stream)).includes(name) ? 'denied' : null);
+  const info = await poll(FOR_THE_NAMES, look, (seen) => seen !== 'denied');
+  return info === 'denied' ? admin.consumerInfo(stream, name) : info;
 }
 
 export function hasReader({ info }: ListedConsumer): boolean {

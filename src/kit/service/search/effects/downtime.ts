@@ -125,7 +125,7 @@ function consumerText(consumer: ListedConsumer): string {
 
 async function consumersOf({ service, parts }: Injection): Promise<ListedConsumer[]> {
   // Its shutdown may have begun.
-  const all = await parts.client.requestWithRetries((admin) => listConsumers(admin, true));
+  const all = await parts.client.requestWithRetries(listConsumers);
   return all.filter(({ stream, name }) => service.proxies.observer.reads(stream, name));
 }
 

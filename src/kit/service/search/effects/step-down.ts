@@ -3,7 +3,7 @@ import { plain } from '../../../../base/one-line.js';
 import { listed } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import { isReplicated } from '../../../../nats/jetstream/descriptions.js';
-import { listConsumers } from '../../../../testbed/client.js';
+import { listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
 import type { Consumer } from '../../consumer.js';
 import type { Stream } from '../../stream.js';
 import {
@@ -17,6 +17,7 @@ import {
 } from '../injection.js';
 
 const FOR_THE_STREAM = { withinMs: 30_000, everyMs: 300 };
+const FOR_A_CONSUMER = { withinMs: 5_000, everyMs: 50 };
 const FOR_THE_STATUS = { withinMs: 500, everyMs: 10 };
 const TRIES_MAX = 5;
 
@@ -54,8 +55,7 @@ async function untilCreated({ point, parts, gate }: Injection): Promise<void> {
 /** @internal */
 export async function stepDownConsumers(on: Injection): Promise<StepDown> {
   const stream = on.stream(on.point.stream!);
-  const all = await asHarness(on.parts.client.requestWithRetries(listConsumers));
-  const own = all.filter((each) => each.stream === stream.name && isReplicated(each.info));
+  const own = await asHarness(replicatedConsumers(on));
   const consumers = own.map(({ name }) => stream.consumer(name));
   const read = own.filter(({ name }) =>
     on.recovery.hasSeen({ stream: stream.name, consumer: name }),
@@ -66,6 +66,17 @@ export async function stepDownConsumers(on: Injection): Promise<StepDown> {
   const tries = on.options.recoverWithin !== undefined && consumers.length > 1 ? 1 : TRIES_MAX;
   const moves = consumers.map((each) => (isIdle ? moveUnderPull(each, on, tries) : move(each, on)));
   return { leaders: await asHarness(Promise.all(moves)), endedMs: Date.now(), moved };
+}
+
+/** A point can come in the start of a service, before it has created them. */
+async function replicatedConsumers({ point, parts }: Injection): Promise<ListedConsumer[]> {
+  let own: ListedConsumer[] = [];
+  await poll(FOR_A_CONSUMER, async () => {
+    const all = await parts.client.requestWithRetries(listConsumers);
+    own = all.filter(({ stream, info }) => stream === point.stream && isReplicated(info));
+    return own.length > 0 || parts.signal.aborted;
+  });
+  return own;
 }
 
 export function stepDownOf(stream: string, consumer: string): string {
