@@ -228,6 +228,16 @@ export function selectionOf(config: Json): Selection {
   return new Selection(mirrorSource({}, config));
 }
 
+/** Those of one stream, in their order. An update that lowers `max_msgs_per_subject` also trims a stream that refuses at that limit. */
+export function factsOfConfigs(configs: readonly StreamConfig[]): StreamFacts[] {
+  let highest = 0;
+  return configs.map((config) => {
+    const [facts, limit] = [factsOfConfig(config), limitOf(config, 'max_msgs_per_subject')];
+    highest = Math.max(highest, limit);
+    return limit < highest ? { ...facts, maxPerSubject: limit } : facts;
+  });
+}
+
 /** A configuration as the rules of `verify` read it. */
 export function factsOfConfig(config: StreamConfig): StreamFacts {
   const { state } = absentStream(config.name);

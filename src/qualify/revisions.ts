@@ -5,7 +5,7 @@ import type { Json } from '../base/json.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
 import {
   changedKeys,
-  factsOfConfig,
+  factsOfConfigs,
   forServer,
   isSet,
   replicasOf,
@@ -157,8 +157,9 @@ export class Revisions {
   }
 
   periods(nowMs: number): LimitPeriod[] {
-    return this.#all.map(({ config, fromMs, untilMs, lapses, lapsesOn, leaders }) => ({
-      facts: factsOfConfig(config),
+    const facts = factsOfConfigs(this.#all.map(({ config }) => config));
+    return this.#all.map(({ fromMs, untilMs, lapses, lapsesOn, leaders }, at) => ({
+      facts: facts[at]!,
       fromMs,
       untilMs: untilMs ?? nowMs,
       leaders,

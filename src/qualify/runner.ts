@@ -41,6 +41,7 @@ import { judgeStreams } from './judge.js';
 import { foundInStore } from './ledger.js';
 import { removesMessages } from './limits.js';
 import { untestedInOutages } from './outages.js';
+import { Room } from './room.js';
 import { watchCommits } from './slow-commits.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
@@ -48,6 +49,7 @@ import { TestedStream } from './stream.js';
 import {
   ACCOUNTING,
   BACKLOG,
+  BLOCKED_COPY,
   LATER_FILES,
   SKIPPABLE,
   TAIL_ORDER,
@@ -251,6 +253,8 @@ export class Runner {
     await inTurns([...streams.values()], (stream) => {
       pushAll(stream.untested, untestedInCalms(stream, disturbances));
       pushAll(stream.untested, untestedMarkers(stream));
+      if (stream.origin !== null && new Room(stream).mayHaveBlocked)
+        stream.untested.push(BLOCKED_COPY);
       // What workloads have removed says nothing about them.
       if (removesMessages({ facts: factsOfConfig(stream.config) }) && !stream.mayHaveReachedLimits)
         stream.untested.push(UNREACHED_LIMITS);

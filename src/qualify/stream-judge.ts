@@ -56,7 +56,6 @@ import {
   EMPTIED,
   FOLLOWERS_BACKLOG,
   INFO,
-  BLOCKED_COPY,
   LIFTED,
   OLD_CONNECTIONS,
   RETURNS,
@@ -126,9 +125,7 @@ export class StreamJudge {
     this.#passed(this.#recovery.replicas.overwritten);
     this.#isLate = nth >= SERIES_READING;
     if (nth > 1) return;
-    const room = new Room(this.stream);
-    this.#hasLifts = room.lifts !== null;
-    if (this.stream.origin !== null && room.mayHaveBlocked) this.stream.untested.push(BLOCKED_COPY);
+    this.#hasLifts = new Room(this.stream).lifts !== null;
     await (this.#hasLifts ? this.#inspectWithinLimits() : this.#readLastValues());
   }
 

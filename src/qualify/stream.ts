@@ -15,7 +15,7 @@ import type { Selection } from '../verify/selection.js';
 import { Alterations } from './alterations.js';
 import type { Backlog } from './backlog.js';
 import {
-  factsOfConfig,
+  factsOfConfigs,
   forServer,
   FULL,
   ignoredKey,
@@ -358,7 +358,7 @@ export class TestedStream {
     const configs = [{}, ...updates].map((changes) => ({ ...this.config, ...changes }));
     const isFree = (config: Json): boolean =>
       !isQueue(config) && numberOf(config['max_consumers']) <= 0;
-    const removes = configs.some((config) => removesMessages({ facts: factsOfConfig(config) }));
+    const removes = factsOfConfigs(configs).some((facts) => removesMessages({ facts }));
     return configs.every(isFree) && (removes || this.canRemove);
   }
 
@@ -415,7 +415,9 @@ export class TestedStream {
   #noteMarker(found: Found): boolean {
     const { seq, timestamp, subject, headers } = found;
     const isTaken = !hasSources(this.config) && this.ledger.acknowledged.has(seq);
-    if (isTaken || !this.#hasSubject(subject)) return false;
+    const mayBeDue =
+      this.mayHoldMarkers || [this, ...this.origins].some((each) => each.#hasRemovingClient);
+    if (isTaken || !mayBeDue || !this.#hasSubject(subject)) return false;
     const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
     const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
     const mirrored = this.#mirroredMarker(seq);

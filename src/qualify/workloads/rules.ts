@@ -2,7 +2,7 @@
 import { getOrInsert, minOf } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
 import {
-  factsOfConfig,
+  factsOfConfigs,
   filled,
   isQueue,
   limitOf,
@@ -20,7 +20,7 @@ export const PUSHED_OUT = 'pushed out';
 
 /** Whether one of these has a limit that removes messages. */
 export function hasLimits(configs: readonly StreamConfig[]): boolean {
-  return configs.some((config) => removesMessages({ facts: factsOfConfig(config) }));
+  return factsOfConfigs(configs).some((facts) => removesMessages({ facts }));
 }
 
 /** A subject of the stream that nobody else publishes to; null: it has no wildcard. */

@@ -27,6 +27,11 @@ import { afterFaults, EMPTY, NOTHING, SHARED } from '../../support/after-faults.
 
 const PER_SUBJECT = { discard: 'new', discard_new_per_subject: true, max_msgs_per_subject: 5 };
 
+/** A message that was sent at the time 0 has expired under these settings. */
+function markersFor(lifeNs: number): Json {
+  return { subject_delete_marker_ttl: lifeNs, max_age: 3_600e9 };
+}
+
 it.concurrent.each<[Json, Json, string | undefined]>([
   [{}, { max_msg_size: 20 }, 'outdated'],
   [{ num_replicas: 3 }, {}, 'behind'],
@@ -273,7 +278,7 @@ it.each<[string[], string | undefined]>([
 });
 
 it('the old markers of a stream with sources have to go, unless it has copied them', async () => {
-  const markers = { subject_delete_marker_ttl: 1e9 };
+  const markers = markersFor(1e9);
   const { stream: origin } = await afterFaults(markers);
   const { stream } = await afterFaults({ sources: [{ name: 'S' }], ...markers }, {}, { origin });
   origin.ledger.add('S', 16, 0);
@@ -882,7 +887,7 @@ it.each([
 });
 
 it('a delete marker is a wrong message on a subject that a copy does not select', async () => {
-  const { stream: origin } = await afterFaults({ subject_delete_marker_ttl: 5e9 });
+  const { stream: origin } = await afterFaults(markersFor(5e9));
   const mirror = { name: 'S', filter_subject: 's.a' };
   const { stream } = await afterFaults({ mirror }, {}, { origin });
   const subjects = ['s.a', 's.b'].map((subject) => origin.ledger.add(subject, 16, 0).subject);
@@ -892,6 +897,17 @@ it('a delete marker is a wrong message on a subject that a copy does not select'
     undefined,
     null,
   ]);
+});
+
+it('a delete marker is a wrong message in a copy, before a message can have expired', async () => {
+  const { stream: origin } = await afterFaults(markersFor(5e9));
+  const { stream } = await afterFaults({ sources: [{ name: 'S' }] }, {}, { origin });
+  origin.ledger.add('S', 16, Date.now());
+  const headers = [[MARKER_HEADER, 'MaxAge']] as const;
+  const marker = { seq: 2, timestamp: 0n, subject: 'S', payload: Buffer.alloc(0), headers };
+  expect(stream.identify(marker)).toBeNull();
+  origin.ledger.add('S', 16, 0);
+  expect(stream.identify(marker)).toBeUndefined();
 });
 
 it('a server outside the group of a stream has no copy to forget', async () => {
@@ -907,7 +923,7 @@ it('a server outside the group of a stream has no copy to forget', async () => {
 });
 
 it('a delete marker is a wrong message under an acknowledged sequence', async () => {
-  const { stream } = await afterFaults({ subject_delete_marker_ttl: 5e9 });
+  const { stream } = await afterFaults(markersFor(5e9));
   stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
   const headers = [[MARKER_HEADER, 'MaxAge']] as const;
   const marker = { timestamp: 0n, subject: 'S', payload: Buffer.alloc(0), headers };
@@ -918,7 +934,7 @@ it.concurrent.each([
   ['has expired', 20_000, 'lingering'],
   ['is new', 0, undefined],
 ])('a stream keeps a delete marker that %s', async (_, ageMs, symptom) => {
-  const { stream, recovery, admin } = await afterFaults({ subject_delete_marker_ttl: 5e9 });
+  const { stream, recovery, admin } = await afterFaults(markersFor(5e9));
   const timestamp = BigInt(Date.now() - ageMs) * 1_000_000n;
   const headers = [[MARKER_HEADER, 'MaxAge']] as const;
   stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 1);
@@ -1096,7 +1112,7 @@ it('an unanswered message without a sequence excuses nothing that a follower kee
 
 describe('a consumer whose stream has expired', () => {
   type Delivery = Pick<Msg, 'subject' | 'data' | 'headers'>;
-  const MARKERS = { subject_delete_marker_ttl: 1e9 };
+  const MARKERS = markersFor(1e9);
   const marked = headers();
   marked.set(MARKER_HEADER, 'MaxAge');
   const empty = { subject: 'S', data: Buffer.alloc(0) };
@@ -1210,7 +1226,7 @@ describe('a delete marker that was stored at 10 s', () => {
     [2e9, 11_750],
     [2.9e9, 11_750],
   ])('with a life of %i ns has to stay until %i ms', async (life, untilMs) => {
-    const { stream } = await afterFaults({ subject_delete_marker_ttl: life });
+    const { stream } = await afterFaults(markersFor(life));
     mark(stream, 2, 'S');
     expect([...markerEndsMs(stream)]).toEqual([[2, untilMs]]);
   });
@@ -1219,7 +1235,7 @@ describe('a delete marker that was stored at 10 s', () => {
     [{}, Infinity],
     [{ allow_msg_ttl: true }, 11_750],
   ])('in a mirror with %j has to stay until %d ms', async (config, untilMs) => {
-    const { stream: origin } = await afterFaults({ subject_delete_marker_ttl: 2e9 });
+    const { stream: origin } = await afterFaults(markersFor(2e9));
     const { stream } = await afterFaults({ mirror: { name: 'S' }, ...config }, {}, { origin });
     mark(stream, 2, 'S');
     expect([...markerEndsMs(stream)]).toEqual([[2, untilMs]]);
@@ -1232,7 +1248,7 @@ describe('a delete marker that was stored at 10 s', () => {
     ['a later message', ({ ledger }) => ledger.acknowledge(ledger.add('S', 16, 0), 3), []],
     ['an unanswered message', ({ ledger }) => ledger.add('S', 16, 0), []],
   ])('and %s', async (_, add, staying) => {
-    const { stream } = await afterFaults({ subject_delete_marker_ttl: 2e9 });
+    const { stream } = await afterFaults(markersFor(2e9));
     mark(stream, 2, 'S');
     add(stream);
     expect([...markerEndsMs(stream).keys()]).toEqual(staying);
@@ -1430,7 +1446,7 @@ it.each([
 it('a mirror knows the markers of its origin, and has to keep their subjects', async () => {
   const { stream: origin } = await afterFaults({
     subjects: ['a', 'b'],
-    subject_delete_marker_ttl: 1e9,
+    ...markersFor(1e9),
   });
   const { stream } = await afterFaults({ mirror: { name: 'S' } }, {}, { origin });
   for (const subject of ['a', 'b']) origin.ledger.add(subject, 16, 0);

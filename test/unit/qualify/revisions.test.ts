@@ -161,3 +161,21 @@ it.each<[string, number[], boolean]>([
   }
   expect(revisions.hasUnfinishedScaling).toBe(isUnfinished);
 });
+
+it.each([
+  [5, 1, [0, 1]],
+  [5, 9, [0, 0]],
+])(
+  'a stream that refuses at %i of a subject, and then at %i, removes beyond %j',
+  (first, next, kept) => {
+    const configOf = (limit: number) => ({
+      ...OLD,
+      discard_new_per_subject: true,
+      max_msgs_per_subject: limit,
+    });
+    const revisions = new Revisions(configOf(first), null);
+    revisions.confirm(configOf(first));
+    revisions.send(configOf(next));
+    expect(revisions.periods(0).map(({ facts }) => facts.maxPerSubject)).toEqual(kept);
+  },
+);
