@@ -24,12 +24,13 @@ const REPEATS_MIN = 2;
 
 type Stream = Pick<
   TestedStream,
-  'ledger' | 'markers' | 'places' | 'periods' | 'releasedMs' | 'subjectOf'
+  'ledger' | 'markers' | 'places' | 'periods' | 'releasedMs' | 'subjectOf' | 'hadDueMarker'
 >;
 
 /**
  * A marker can be gone before anybody reads it, but it has taken a sequence. So for each subject whose only
  * message has expired, a replica needs a marker that was read, or a sequence of which nothing is known.
+ * Notes in the stream if there was such a subject.
  */
 export function missingMarkers(
   stream: Stream,
@@ -64,7 +65,6 @@ export function missingMarkers(
       (each): each is Published & { seq: number } =>
         each.seq !== null &&
         counts.get(subjectOf(each)) === 1 &&
-        !marked.has(subjectOf(each)!) &&
         each.sentMs + shortestMs < Date.now() &&
         releasedMs(each.seq, each) === Infinity,
     )
@@ -77,12 +77,15 @@ export function missingMarkers(
   return copies.flatMap(({ server, held, before, after, upTo }) => {
     const seen = sightings.get(server) ?? [];
     const [timesMs, goneMs] = [seen.map(({ atMs }) => atMs), goneAt(seqs, seen)];
-    const gone = expired.flatMap((each, at) =>
+    const due = expired.flatMap((each, at) =>
       each.seq <= before.last && !held.has(each.seq) && isDue(each, goneMs[at]!)
-        ? { seq: each.seq, byMs: goneMs[at]! + EXPIRY_GRACE_MS }
+        ? { seq: each.seq, subject: subjectOf(each)!, byMs: goneMs[at]! + EXPIRY_GRACE_MS }
         : [],
     );
-    if (gone.length === 0 || upTo < Infinity) return [];
+    if (upTo < Infinity) return [];
+    stream.hadDueMarker ||= due.length > 0;
+    const gone = due.filter(({ subject }) => !marked.has(subject));
+    if (gone.length === 0) return [];
     const first = gone[0]!.seq;
     // A replica that is rebuilt goes back.
     let highest = 0;
@@ -102,11 +105,11 @@ export function missingMarkers(
 
 /** A fault can excuse each missing marker. And the `max_age` that brings markers also removes one whose own time fails. */
 export function untestedMarkers(
-  stream: Pick<TestedStream, 'markers' | 'mayHaveMarkedByAge' | 'workloads'>,
+  stream: Pick<TestedStream, 'hadDueMarker' | 'markers' | 'mayHaveMarkedByAge' | 'workloads'>,
 ): string[] {
   if (!stream.mayHaveMarkedByAge) return [];
-  if (stream.markers.size === 0) return [DUE_MARKERS];
-  return stream.workloads.has('timeToLive') ? [] : [MARKER_EXPIRY];
+  const mayHaveStayed = stream.markers.size > 0 && !stream.workloads.has('timeToLive');
+  return [...(stream.hadDueMarker ? [] : [DUE_MARKERS]), ...(mayHaveStayed ? [MARKER_EXPIRY] : [])];
 }
 
 /** A later update cannot matter to a message. An earlier, higher `max_age` can, through the timer that it has set. */

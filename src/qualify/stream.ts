@@ -126,6 +126,8 @@ export class TestedStream {
   hasLeftovers = false;
   /** Topics for the line `not tested:` that only the run itself knows. */
   readonly untested: string[] = [];
+  /** Whether a reading has required a delete marker of it. */
+  hadDueMarker = false;
   /** The requests that kept failing between two upgrades, and the followers that did not keep up. */
   readonly mixedStalls: Obstacle[] = [];
   /** What its workers keep through the faults, until its first reading. */

@@ -153,7 +153,7 @@ const REMARKS = new Map([
   [OLD_LEADER, ' (in the stream or a consumer, none needed new servers to the end of a wait)'],
   [LIFTED, ' (the update that lifts them can repair damage)'],
   [BLOCKED_COPY, ' (they can have refused a message)'],
-  [DUE_MARKERS, ' (messages can have expired, but no marker was read)'],
+  [DUE_MARKERS, ' (messages can have expired, but none had to leave one)'],
   [EMPTIED, ' (no message had to stay through a reading)'],
   [BACKLOG, ' (an odd seed keeps one, if the limits allow it)'],
   [FOLLOWERS_BACKLOG, ' (their counts included other messages)'],

@@ -20,6 +20,7 @@ function streamOf(subjects: string, config: Json = {}, releasedMs = Infinity): S
   const own = { name: 'S', max_age: 1e9, subject_delete_marker_ttl: 1e9, ...config };
   return {
     ledger,
+    hadDueMarker: false,
     markers: new Map(),
     places: new Places({ acknowledged: null, mayForget: () => false }),
     periods: () => [{ facts: factsOfConfig(own), fromMs: 0, untilMs: Infinity }],
@@ -164,14 +165,14 @@ it.each([
 });
 
 it.each([
-  [false, 0, [], []],
-  [true, 0, [], ['the writing of delete markers']],
-  [true, 1, [], ['the expiry of delete markers']],
-  [true, 1, ['timeToLive'], []],
+  [false, false, [], []],
+  [true, false, ['timeToLive'], ['the writing of delete markers']],
+  [true, true, [], ['the expiry of delete markers']],
+  [true, true, ['timeToLive'], []],
 ])(
-  'if markers can have come (%s), and %i were read with the workloads %j',
-  (can, size, own, topics) => {
-    const stream = { mayHaveMarkedByAge: can, markers: { size }, workloads: new Set(own) };
-    expect(untestedMarkers(stream as never)).toEqual(topics);
+  'markers can have come (%s), and one was due (%s), with %j',
+  (can, hadDueMarker, own, topics) => {
+    const stream = { mayHaveMarkedByAge: can, hadDueMarker, markers: { size: 1 } };
+    expect(untestedMarkers({ ...stream, workloads: new Set(own) } as never)).toEqual(topics);
   },
 );
