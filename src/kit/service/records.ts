@@ -6,6 +6,7 @@ import { getOrInsert, setBounded } from '../../base/collections.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { groupedRange } from '../../base/text.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
+import { filtersOf } from '../../testbed/client.js';
 import { timestamp } from './clock.js';
 import type { StreamMessage } from './messages.js';
 import type { ClientProcess } from './proxy/client-process.js';
@@ -54,6 +55,9 @@ export class StreamRecord {
     const consumer = this.consumer(name);
     const start = consumer.creation?.start ?? this.#startOf(info);
     const sinceMs = consumer.creation?.sinceMs ?? Date.now();
+    const filters = filtersOf(info);
+    for (const old of consumer.creation === null ? [] : filtersOf(consumer.creation.info))
+      if (!filters.includes(old) && !filters.includes('>')) consumer.formerFilters.add(old);
     consumer.creation = { name, info, isOfService, start, sinceMs };
     consumer.isDeleted = false;
   }
@@ -147,6 +151,8 @@ export class ConsumerRecord {
   creation: Creation | null = null;
   /** Whether a client has deleted it, and none has created it again. */
   isDeleted = false;
+  /** Those that an update or a new creation has replaced. */
+  readonly formerFilters = new Set<string>();
   /** By instance. */
   readonly uses = new Map<string, Use>();
   /** Those of the refused ones that the server has given up, so that it ignores an ack. */

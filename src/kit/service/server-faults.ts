@@ -9,6 +9,7 @@ import { isReplicated } from '../../nats/jetstream/descriptions.js';
 import type { ClusterEvent, FaultEvent } from '../../run/driver.js';
 import { endsMember, isLinkAction } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultKind, FaultPlan } from '../../scenario/types.js';
+import { listConsumers } from '../../testbed/client.js';
 import { ServerInjector, type InjectedFault } from '../../testbed/injector.js';
 import { ClusterMonitor } from '../../testbed/monitor.js';
 import { StreamFaults } from '../../testbed/stream-faults.js';
@@ -305,11 +306,10 @@ export class ServerFaults {
   }
 
   async #replicatedConsumers(stream: string): Promise<string[]> {
-    const names = await this.#parts.client.requestWithRetries((admin) =>
-      admin.consumerNames(stream),
+    const all = await this.#parts.client.requestWithRetries(listConsumers);
+    return all.flatMap((each) =>
+      each.stream === stream && isReplicated(each.info) ? each.name : [],
     );
-    const areReplicated = await Promise.all(names.map((name) => this.#isReplicated(stream, name)));
-    return names.filter((_, at) => areReplicated[at]);
   }
 
   async #update(streams: readonly string[], changes: Json): Promise<boolean> {

@@ -59,6 +59,8 @@ export interface Step {
   readonly occurrence?: number;
   /** In that trial: the number of the test's message, if a stream has stored it for `publish()`; 0: before the first service. */
   readonly sentAs?: number;
+  /** In that trial: it came before its instance was ready. */
+  readonly isOfStart?: boolean;
   /** In that trial: its message equals a later or an earlier one. */
   readonly among?: 'originals' | 'duplicates';
   /** In that trial, of a step that finishes a message: a service has terminated what its handler published. */

@@ -153,7 +153,11 @@ export async function observeBaseline(
       .flatMap(({ subscriptions }) => [...subscriptions.values()]);
     const steps = marked
       .filter(({ service }) => names.includes(service))
-      .map((step) => ({ ...step, ...defined({ sentAs: sentAs(step.label) }) }));
+      .map((step) => ({
+        ...step,
+        ...defined({ sentAs: sentAs(step.label) }),
+        isOfStart: step.atMs <= (traffic.readyMs.get(step.service) ?? 0),
+      }));
     const sentBefore = sentBeforeAny(own);
     return {
       name,

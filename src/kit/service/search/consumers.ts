@@ -1,5 +1,6 @@
 /** Follows a service's consumers across restarts, after which an ephemeral one has a new name. */
 import { objectOf, textOf, type Json } from '../../../base/json.js';
+import { plain } from '../../../base/one-line.js';
 import { filtersOf, isDurable, type ListedConsumer } from '../../../testbed/client.js';
 import type { Step, Traffic } from '../proxy/traffic.js';
 import type { ConsumerRecord, Use } from '../records.js';
@@ -71,6 +72,26 @@ export function isReliedOn(consumer: ListedConsumer, traffic: Traffic, isGone = 
 function isDerived(one: ListedConsumer, from: ListedConsumer): boolean {
   const stemOf = ({ name }: ListedConsumer): string => name.replace(/\d+$/, '');
   return stemOf(one).startsWith(stemOf(from));
+}
+
+/** As a pass names the messages that `settled()` does not ask for, since a service has replaced their consumer or its filter. */
+export function uncheckedConsumers(traffic: Traffic): string[] {
+  // A name that differs in each trial would give a line for each.
+  const titleOf = (name: string): string =>
+    traffic.earlierConsumers?.has(name) === true ? plain(name) : 'a consumer';
+  const streams = new Set(traffic.steps.flatMap(({ stream }) => stream ?? []));
+  const narrowed = [...streams]
+    .flatMap((stream) => traffic.stream(stream).consumers)
+    .filter(
+      ({ formerFilters, config }) => formerFilters.size > 0 && config['ack_policy'] !== 'none',
+    );
+  return [
+    ...Array.from(
+      traffic.replacedConsumers,
+      (name) => `${titleOf(name)} (its service went on to another name)`,
+    ),
+    ...narrowed.map(({ creation }) => `${titleOf(creation!.name)} when its filter changed`),
+  ].map((where) => `whether messages were left in ${where}`);
 }
 
 /** Whether it keeps messages for a service that is down: a durable, or one with a name that is used as such. */

@@ -17,6 +17,7 @@ import type { TrialRun } from './trial.js';
 const ERROR_LINES_MAX = 12;
 /** The most newer messages of a point, its redelivery, and a few more. */
 const ORDER_MAX = 30;
+const IN_SET_UP = 'no service had started, so the cause is in the set-up of the test';
 const UNSETTLED =
   'the test had not called nats.settled(): make sure that it waits for its service before a check';
 
@@ -34,10 +35,14 @@ export function failureLines(
   const message = nats.parts.traffic.redactor.redact(
     stripVTControlCharacters(toErrorData(error).message),
   );
-  const mayBeEarly = nats.parts.traffic.quietMs === null && !(error instanceof LockstepError);
+  // Neither the point nor a wait has a part in what fails before any service has started.
+  const isInSetUp = nats.services.length === 0;
+  const mayBeEarly =
+    !isInSetUp && nats.parts.traffic.quietMs === null && !(error instanceof LockstepError);
   return [
     headOf(run.trial, failure),
     ...message.split('\n', ERROR_LINES_MAX).map((line) => `  | ${line}`),
+    ...(isInSetUp ? [IN_SET_UP] : []),
     ...(mayBeEarly ? [UNSETTLED] : []),
     ...timeline.summary(),
     ...(nats.armed?.isReached === true
@@ -47,7 +52,7 @@ export function failureLines(
           ...silenceLines(failure, nats.parts.traffic.steps, nats.armed.circumstances),
         ]
       : []),
-    ...(pin === null ? [] : [`pin it: ${pin}`]),
+    ...(pin === null || isInSetUp ? [] : [`pin it: ${pin}`]),
     ...doubtsAbout(run.trial, failure, wasBesideOthers),
   ].map(printable);
 }

@@ -10,6 +10,7 @@ import type { SharedServers } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';
 import type { ArmedFault, Expected } from './armed-fault.js';
 import { observeBaseline, type Baseline } from './baseline.js';
+import { uncheckedConsumers } from './consumers.js';
 import { missedConsumers } from './missed-consumers.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { delaysRepeats, FAULTS, isOutage, isOutsideHandlers } from './faults.js';
@@ -212,12 +213,7 @@ function proofOf(
     for (const name of needsWork ? recovery.spentSources : [])
       unseen.push(`new messages of ${name} after an outage`);
     for (const name of neglectedSources) unseen.push(neglectText(name, point));
-    const { replacedConsumers, earlierConsumers } = parts.traffic;
-    // A name that differs in each trial would give a line for each.
-    for (const name of replacedConsumers)
-      unseen.push(
-        `whether messages were left in ${earlierConsumers?.has(name) ? name : 'a consumer'} (its service went on to another name)`,
-      );
+    unseen.push(...uncheckedConsumers(parts.traffic));
     for (const { name } of unpublishedKinds)
       unseen.push(`new work on ${name} after ${point.fault}`);
     for (const name of isTimed || workedMs === null ? [] : recovery.idleKinds)

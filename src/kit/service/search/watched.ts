@@ -4,6 +4,7 @@ import type { Service } from '../service.js';
 import type { KnownService } from './baseline.js';
 import { configIn, identityIn } from './consumers.js';
 import type { FaultPoint } from './fault-point.js';
+import { FAULTS } from './faults.js';
 import { siblingsOf, type FaultTarget } from './injection.js';
 import { GREETING_LAG_MS, type Watched } from './recovery.js';
 import { withoutIds } from './sites.js';
@@ -26,6 +27,8 @@ export function watchedIn(
   const found = (name: string): Service | undefined =>
     target.services.find((each) => each.name === name);
   const named = (name: string): Service => found(name)!;
+  const knownAs = ({ group }: Service): KnownService | undefined =>
+    earlier.find(({ name }) => name === group);
   const counts = (name: string): boolean => {
     const service = hit();
     if (service === null) return true;
@@ -38,8 +41,10 @@ export function watchedIn(
       if (!isWatched(service)) return null;
       const team = [service, ...siblingsOf(service, target.services)];
       // A standby may have taken over, and then the other rightly does no more work.
+      const mayHandOver =
+        together || (FAULTS[point.fault].hits === 'server' && (knownAs(service)?.standby ?? 0) > 0);
       const isInTeam = (each: Service): boolean =>
-        team.includes(each) || (together && team.length === 1 && each.group === service.group);
+        team.includes(each) || (mayHandOver && team.length === 1 && each.group === service.group);
       return target.services.find(isInTeam)!.name;
     },
     mayTake: (name, { service, stream, consumer, subscription }) => {
@@ -66,7 +71,10 @@ export function watchedIn(
       return `${identityIn(traffic, step)} ${configIn(traffic, step)['ack_policy'] === 'none'}`;
     },
     kindOf: (subject) => withoutIds(subject, traffic.kindNames),
-    isUsedUp: (step) => isUsedUp(step, traffic, earlier, point.at === 'ready'),
+    isUsedUp: (step) => {
+      const known = knownAs(named(step.service));
+      return known !== undefined && isUsedUp(step, traffic, known.steps, point);
+    },
     isSubscribed: ({ service, stream, consumer }) =>
       consumer === undefined ||
       named(service).proxies.observer.consuming.some(

@@ -16,8 +16,7 @@ import {
   type Proof,
 } from '../injection.js';
 
-const FOR_THE_STREAM = { withinMs: 30_000, everyMs: 300 };
-const FOR_A_CONSUMER = { withinMs: 5_000, everyMs: 50 };
+const FOR_ITS_CREATION = { withinMs: 30_000, everyMs: 300 };
 const FOR_THE_STATUS = { withinMs: 500, everyMs: 10 };
 const TRIES_MAX = 5;
 
@@ -44,7 +43,7 @@ export async function stepDownStream(on: Injection): Promise<StepDown> {
 
 /** A service may create its stream at a message that is held back. */
 async function untilCreated({ point, parts, gate }: Injection): Promise<void> {
-  await poll(FOR_THE_STREAM, async () => {
+  await poll(FOR_ITS_CREATION, async () => {
     const names = await parts.client.requestWithRetries((admin) => admin.streamNames());
     if (parts.signal.aborted || names.includes(point.stream!)) return true;
     gate.letOneThrough();
@@ -64,14 +63,31 @@ export async function stepDownConsumers(on: Injection): Promise<StepDown> {
   const moved = isIdle ? read.map(({ name }) => stepDownOf(stream.name, name)) : [];
   // The repeats for one consumer would hide a pause in the work on another.
   const tries = on.options.recoverWithin !== undefined && consumers.length > 1 ? 1 : TRIES_MAX;
-  const moves = consumers.map((each) => (isIdle ? moveUnderPull(each, on, tries) : move(each, on)));
-  return { leaders: await asHarness(Promise.all(moves)), endedMs: Date.now(), moved };
+  const moves = consumers.map((each) =>
+    unlessGone(each, on, isIdle ? moveUnderPull(each, on, tries) : move(each, on)),
+  );
+  return { leaders: (await asHarness(Promise.all(moves))).flat(), endedMs: Date.now(), moved };
+}
+
+/** A consumer for a single job can be deleted before it has stepped down. */
+async function unlessGone(
+  { stream, name }: Consumer,
+  { parts }: Injection,
+  moving: Promise<Move>,
+): Promise<Move[]> {
+  try {
+    return [await moving];
+  } catch (error) {
+    const names = await parts.client.requestWithRetries((admin) => admin.consumerNames(stream));
+    if (names.includes(name)) throw error;
+    return [];
+  }
 }
 
 /** A point can come in the start of a service, before it has created them. */
 async function replicatedConsumers({ point, parts }: Injection): Promise<ListedConsumer[]> {
   let own: ListedConsumer[] = [];
-  await poll(FOR_A_CONSUMER, async () => {
+  await poll(FOR_ITS_CREATION, async () => {
     const all = await parts.client.requestWithRetries(listConsumers);
     own = all.filter(({ stream, info }) => stream === point.stream && isReplicated(info));
     return own.length > 0 || parts.signal.aborted;

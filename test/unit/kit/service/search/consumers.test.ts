@@ -5,6 +5,7 @@ import {
   identityOf,
   isNearlyDurable,
   isReliedOn,
+  uncheckedConsumers,
   withoutReplaced,
 } from '../../../../../src/kit/service/search/consumers.js';
 
@@ -112,4 +113,16 @@ it.each<[string, uses: string, isEnded: boolean, isGone: boolean, boolean]>([
   const name = /:(\S+)/.exec(uses)?.[1] ?? 'own';
   const own = { stream: 'IN', name, info: infoOf(name) };
   expect(isReliedOn(own, traffic, isGone)).toBe(expected);
+});
+
+it.each([
+  [['in.a'], ['whether messages were left in books when its filter changed']],
+  [['in.b', 'in.a', 'in.c'], []],
+  [['>'], []],
+])('a consumer of two subjects gets the filters %j', (filters, lines) => {
+  const traffic = Object.assign(new Traffic(), { earlierConsumers: new Set(['books']) });
+  traffic.steps.push({ stream: 'IN' } as never);
+  for (const own of [['in.a', 'in.b'], filters])
+    traffic.stream('IN').addConsumer('books', { config: { filter_subjects: own } }, true);
+  expect(uncheckedConsumers(traffic)).toEqual(lines);
 });

@@ -44,10 +44,11 @@ async function naksFor(
     await round({
       streamNames: () => ['S'],
       consumerNames: () => ['c'],
-      consumerInfo: () => ({
-        ...usual,
-        ...(typeof state === 'function' ? (state(rounds) as object) : state),
-      }),
+      consumerInfo: () =>
+        Promise.resolve({
+          ...usual,
+          ...(typeof state === 'function' ? (state(rounds) as object) : state),
+        }),
       connection: { publish },
     });
     if (++rounds === looks) over.abort();

@@ -3,7 +3,7 @@ import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import { Circumstances } from '../../../../../src/kit/service/search/circumstances.js';
 import { failureLines } from '../../../../../src/kit/service/search/failure-lines.js';
 
-const nats = { parts: { traffic: new Traffic() }, armed: null };
+const nats = { parts: { traffic: new Traffic() }, armed: null, services: [{}] };
 const failure = { error: new Error('no'), timeline: { summary: () => [] }, nats };
 
 it.each([
@@ -20,6 +20,15 @@ it.each([
     expect(failureLines(run, found, wasBesideOthers).join('\n')).toMatch(end);
   },
 );
+
+it('blames the set-up, and pins nothing, if no service had started', () => {
+  const run = { trial: {}, failure: { ...failure, nats: { ...nats, services: [] } } } as never;
+  const found = { point: { fault: 'sigterm' }, pin: 'here', repeats: 0, failedAgain: 0 } as const;
+  expect(failureLines(run, found, false).slice(1)).toEqual([
+    '  | no',
+    'no service had started, so the cause is in the set-up of the test',
+  ]);
+});
 
 it('names the request that was confirmed last, if the service had nothing in hand', () => {
   const circumstances = new Circumstances();
@@ -104,7 +113,7 @@ it.each([
 ])('after a refusal and the steps %j, it suggests a longer quiet: %s', (steps, hasHint) => {
   const circumstances = Object.assign(new Circumstances(), { beganMs: 1 });
   const parts = { traffic: { redactor: new Traffic().redactor, steps } };
-  const own = { parts, armed: { isReached: true, circumstances } };
+  const own = { ...nats, parts, armed: { isReached: true, circumstances } };
   const run = { trial: {}, failure: { ...failure, nats: own } } as never;
   const point = { fault: 'refusePublish', service: 'relay' } as const;
   const lines = failureLines(run, { point, pin: null, repeats: 0, failedAgain: 0 }, false);
@@ -125,7 +134,7 @@ it.each([
   ];
   const circumstances = Object.assign(new Circumstances(), { beganMs: 1 });
   const parts = { traffic: { redactor: new Traffic().redactor, steps } };
-  const own = { parts, armed: { isReached: true, circumstances, step: steps[0] } };
+  const own = { ...nats, parts, armed: { isReached: true, circumstances, step: steps[0] } };
   const run = { trial: {}, failure: { ...failure, nats: own } } as never;
   const point = { fault: 'killBeforeAck', ...(amidNewer && { amidNewer }) } as const;
   const lines = failureLines(run, { point, pin: null, repeats: 0, failedAgain: 0 }, false);

@@ -11,14 +11,47 @@ it.each<[string, consumer: string, timesMs: number[], signs: string, boolean]>([
   ['an earlier point could leave a message', 'job', [20], '', false],
   ['met the earliest point', 'job', [20], 'earliest', true],
   ['has another message without a fault', 'job', [5, 20], 'earliest deleted', false],
-  ['has none without a fault', 'job', [], 'earliest', false],
+  ['has none without a fault', 'job', [], '', true],
+  ['has a filter that later messages miss', 'job', [20], 'filtered', true],
 ])('whether a consumer that %s is used up', (_, consumer, timesMs, signs, expected) => {
   const delivery = (atMs: number, at = 0): TimedStep =>
-    ({ service: 'api', kind: 'delivery', stream: 'IN', consumer, seq: at + 1, atMs }) as TimedStep;
+    ({
+      service: 'api',
+      kind: 'delivery',
+      stream: 'IN',
+      consumer,
+      seq: at + 1,
+      subject: 'in.a',
+      isOfStart: atMs < 10,
+    }) as TimedStep;
   const traffic = new Traffic();
   traffic.steps.push(delivery(20));
   traffic.earlierDurables.add('IN.books').add('OUT.mail');
+  if (signs === 'filtered')
+    traffic.stream('IN').addConsumer(consumer, { config: { filter_subject: 'in.b' } }, true);
   traffic.stream('IN').consumer(consumer).isDeleted = signs.includes('deleted');
-  const earlier = [{ steps: timesMs.map(delivery), readyMs: 10 }];
-  expect(isUsedUp(delivery(20), traffic, earlier, signs.includes('earliest'))).toBe(expected);
+  const earlier = timesMs.map(delivery);
+  const point = {
+    fault: 'serverRestart',
+    at: signs.includes('earliest') ? 'ready' : 'idle',
+  } as const;
+  expect(isUsedUp(delivery(20), traffic, earlier, point)).toBe(expected);
 });
+
+it.each([
+  ['health do do', 'serverRestart', true],
+  ['health do do', 'partition', false],
+  ['do health do', 'serverRestart', false],
+  ['health do health', 'serverRestart', false],
+] as const)(
+  'with the requests "%s", a %s needs no later one on health: %s',
+  (subjects, fault, expected) => {
+    const earlier = subjects
+      .split(' ')
+      .map((subject) => ({ service: 'api', kind: 'request', subject }) as TimedStep);
+    const traffic = new Traffic();
+    traffic.steps.push(...earlier);
+    const health = earlier.find(({ subject }) => subject === 'health')!;
+    expect(isUsedUp(health, traffic, earlier, { fault })).toBe(expected);
+  },
+);

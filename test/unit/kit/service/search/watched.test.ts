@@ -5,21 +5,26 @@ import { Traffic, type Step } from '../../../../../src/kit/service/proxy/traffic
 import { watchedIn } from '../../../../../src/kit/service/search/watched.js';
 
 it.each([
-  [true, ['relay', 'relay', 'api']],
-  [false, ['relay', 'relay-2', 'api']],
-])('with together %s, instances that share no work have the teams %j', (together, teams) => {
-  const names = ['relay', 'relay-2', 'api'];
-  const proxies = { observer: { sharesWorkWith: () => false } };
-  const services = names.map((name) => ({ name, group: name.replace('-2', ''), proxies }));
-  const point = { fault: 'partition', together } as const;
-  const { teamOf } = watchedIn(
-    { services, parts: {} } as never,
-    point,
-    () => true,
-    () => null,
-  );
-  expect(names.map(teamOf)).toEqual(teams);
-});
+  [{ fault: 'partition', together: true }, 0, ['relay', 'relay', 'api']],
+  [{ fault: 'partition' }, 2, ['relay', 'relay-2', 'api']],
+  [{ fault: 'serverRestart' }, 2, ['relay', 'relay', 'api']],
+  [{ fault: 'serverRestart' }, 0, ['relay', 'relay-2', 'api']],
+] as const)(
+  'at %j with the standby %i, instances that share no work have the teams %j',
+  (point, standby, teams) => {
+    const names = ['relay', 'relay-2', 'api'];
+    const proxies = { observer: { sharesWorkWith: () => false } };
+    const services = names.map((name) => ({ name, group: name.replace('-2', ''), proxies }));
+    const { teamOf } = watchedIn(
+      { services, parts: {} } as never,
+      point,
+      () => true,
+      () => null,
+      [{ name: 'relay', standby }] as never,
+    );
+    expect(names.map(teamOf)).toEqual(teams);
+  },
+);
 
 it.each([
   ['do workers', 'do workers', true],
