@@ -136,7 +136,9 @@ function ownPart(shape: SchemaPart['shape'], step: PropertyKey): SchemaPart | un
 function knownKeys(schema: z.core.$ZodType, path: readonly PropertyKey[]): string[] {
   let part: SchemaPart | undefined = schema as unknown as SchemaPart;
   for (const step of path) {
-    part = typeof step === 'number' ? part?.element : ownPart(part?.shape, step);
+    const list: SchemaPart | undefined =
+      part?.options?.find(({ element }) => element !== undefined) ?? part;
+    part = typeof step === 'number' ? list?.element : ownPart(part?.shape, step);
     // Takes the inside of an optional part, and the mapping of a union. A list is kept: it would
     // unwrap to its elements.
     while (part?.unwrap !== undefined && part.element === undefined) part = part.unwrap();

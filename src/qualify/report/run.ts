@@ -4,6 +4,7 @@ import { changeLines } from '../../base/config-changes.js';
 import { serverText } from '../../base/server-summary.js';
 import { counted, duration, grouped, joinLines, printable, section } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
+import { nearest } from '../../io/usage-errors.js';
 import { junitKindOf } from '../../report/run-junit.js';
 import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
 import { untestedLines } from '../../report/untested.js';
@@ -58,10 +59,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
     ...section('faults', few(inOrder.map(faultText))),
     ...section('problems', few(reasons.filter((each) => each !== reason).map(({ text }) => text))),
     ...section('streams', streams.length === 0 ? [] : [passed, ...few(problems)]),
-    ...section(
-      'added',
-      few(summary.addedOrigins.map((name) => `${name}, an origin that the scenario does not list`)),
-    ),
+    ...section('added', few(addedLines(summary))),
     ...section('known', few(knownLines(summary))),
     ...section('messages', streams.length === 0 ? [] : messageLines(streams)),
     ...section('consumers', few(streams.flatMap(consumerLines))),
@@ -186,4 +184,12 @@ function messageLines(streams: readonly StreamResult[]): string[] {
         ? ''
         : `, from which limits and clients had removed ${grouped(removed)}; a message counts once for each replica`),
   ];
+}
+
+/** A mistyped origin is added like any other. */
+function addedLines({ addedOrigins, streams }: StreamsSummary): string[] {
+  const own = streams.flatMap(({ name }) => (addedOrigins.includes(name) ? [] : name));
+  return addedOrigins.map(
+    (name) => `${name}, an origin that the scenario does not list${nearest(name, own)}`,
+  );
 }

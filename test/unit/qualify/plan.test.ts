@@ -107,6 +107,11 @@ describe('a scenario with streams', () => {
     expect(planOf({ streams, faults }).streams[0]!.workloads.join(' ')).toBe(names);
   });
 
+  it('suggests the key of a fault', () => {
+    const faults = [{ kill: 'leader', at: '1s', restart_after: '3s' }];
+    expect(() => planOf({ streams: ONE, faults })).toThrow('did you mean restartAfter?');
+  });
+
   it('an info file that is nested without end is refused', () => {
     const raw = { version: 1, name: 'a', streams: [{ info: 'deep.json' }] };
     const deep = `${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`;
