@@ -40,13 +40,25 @@ export interface History {
  * Refusals in spite of room are only doubtful if they are few, came near a fault, or fit a replaced limit.
  *
  * @param history  of a stream that is no copy
- * @param hasMarkers  these take room between two reports, so all is only doubtful
+ * @param markersFromMs  these take room between two reports, so from then on all is only doubtful
  */
-export function misappliedLimits(history: History, hasMarkers = false): Refusals {
+export function misappliedLimits(history: History, markersFromMs = Infinity): Refusals {
   if (history.periods.every(({ facts }) => facts.config['discard'] !== 'new'))
     return { obstacles: [], hasDoubtful: false };
+  const before = {
+    ...history,
+    refused: history.refused.filter(
+      ({ message }) => (message.refusedMs ?? Infinity) <= markersFromMs,
+    ),
+    sightings: new Map(
+      Array.from(history.sightings, ([server, own]) => [
+        server,
+        own.filter(({ atMs }) => atMs < markersFromMs),
+      ]),
+    ),
+  };
   return {
-    obstacles: hasMarkers ? [] : [...tooSoon(history), ...takenWithoutRoom(history)],
+    obstacles: [...tooSoon(before), ...takenWithoutRoom(before)],
     hasDoubtful: refusedWithRoom(history, ({ sentMs }) => sentMs).length > 0,
   };
 }

@@ -27,6 +27,15 @@ export function mayLeaveMarker(periods: readonly LimitPeriod[], message: Publish
   return writing.length > 0 && (hasTtl || mayHaveAged(writing, [message]));
 }
 
+/** The earliest time at which one of these messages can leave a delete marker. Infinite: none can. */
+export function firstMarkerMs(periods: readonly LimitPeriod[], sent: readonly Published[]): number {
+  const firstMs = (own: readonly Published[]): number => minOf(own.map(({ sentMs }) => sentMs));
+  const ttlMs = firstMs(sent.filter(({ headers }) => headers?.[TTL_HEADER] !== undefined));
+  const dueMs = ({ facts, fromMs }: LimitPeriod): number =>
+    Math.max(fromMs, Math.min(ttlMs, firstMs(sent) + (facts.maxAgeMs || Infinity)));
+  return minOf(periods.filter(writesMarkers).map(dueMs)) - CLOCK_SLACK_MS;
+}
+
 /** As far as they have gone by this time. */
 export function periodsUntil(periods: readonly LimitPeriod[], atMs: number): LimitPeriod[] {
   return periods

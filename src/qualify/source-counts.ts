@@ -63,8 +63,9 @@ export class SourceCounts {
    * How many messages a copy lost before a limit could remove them. Two reports in a row must show it.
    *
    * @param hasPeers  a copy that catches up skips what its leader has removed
+   * @param untilMs  later reports prove no loss
    */
-  goneEarly(own: readonly Sighting[], hasPeers: boolean): number {
+  goneEarly(own: readonly Sighting[], hasPeers: boolean, untilMs = Infinity): number {
     let [gone, later, most] = [Infinity, 0, 0];
     for (const seen of own.toReversed()) {
       // A store that is being rebuilt fills again.
@@ -73,7 +74,7 @@ export class SourceCounts {
       const { oldest, anywhere } = this.#removable(seen, hasPeers);
       const excess = Math.max(gone - oldest, Math.min(gone, holes)) - anywhere;
       most = Math.max(most, Math.min(excess, later));
-      later = excess;
+      later = seen.atMs < untilMs ? excess : 0;
     }
     return most;
   }

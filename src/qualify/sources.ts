@@ -32,6 +32,8 @@ export interface SourcesExpectation extends Pick<Watched, 'sightings' | 'strays'
   readonly subjectOf: (message: Published) => string | null;
   /** Whether it or a source can have written delete markers, which take sequences and leave holes. */
   readonly hasMarkers: boolean;
+  /** The earliest time of those. Default: any. */
+  readonly markersFromMs?: number;
   /** Those that were read, by sequence. */
   readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
   /** Whether a fault can have made it fetch again what it had removed. */
@@ -175,7 +177,15 @@ function withoutMarked(
 function hiddenLossesOf(
   expectation: SourcesExpectation,
 ): (copy: Copy) => Pick<Difference, 'amount' | 'text'>[] {
-  const { sources, periods, subjectOf, sightings, hasMarkers, dueMs } = expectation;
+  const {
+    sources,
+    periods,
+    subjectOf,
+    sightings,
+    hasMarkers,
+    markersFromMs = 0,
+    dueMs,
+  } = expectation;
   const all = sources.flatMap(({ selected }) => selected);
   const counts = new SourceCounts(all, periods, subjectOf);
   const due = sources.flatMap(({ selected, removedMs }) =>
@@ -192,7 +202,7 @@ function hiddenLossesOf(
     const losses = [
       [never, 'of its sources that it never stored'],
       [
-        hasMarkers ? 0 : counts.goneEarly(own, sightings.size > 1),
+        counts.goneEarly(own, sightings.size > 1, hasMarkers ? markersFromMs : Infinity),
         'that no limit could remove at the time',
       ],
     ] as const;

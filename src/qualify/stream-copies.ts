@@ -249,6 +249,7 @@ export class StreamCopies {
         sightings: watch.sightings,
         strays: watch.strays,
         hasMarkers: mayHoldMarkers,
+        markersFromMs: this.#stream.markersFromMs,
         markers,
         mayCopyAgain: this.#stream.mayCopyAgain && this.#options.disturbances.isUpset(0, Infinity),
         dueMs: this.#recovery.beganMs,

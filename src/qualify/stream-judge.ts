@@ -491,7 +491,7 @@ export class StreamJudge {
 
   /** A copy has the publisher of its origin, and refuses nothing to it. */
   #wrongResponses(): Obstacle[] {
-    const { origin, mayHoldMarkers, ledger, publisher, subjectOf, watch, untested } = this.stream;
+    const { origin, markersFromMs, ledger, publisher, subjectOf, watch, untested } = this.stream;
     if (origin !== null) return [];
     const history = {
       messages: ledger.messages,
@@ -502,7 +502,7 @@ export class StreamJudge {
       disturbances: this.#options.disturbances,
     };
     const found = [
-      misappliedLimits(history, mayHoldMarkers),
+      misappliedLimits(history, markersFromMs),
       judgeRefusals(history, publisher.acceptedSizes),
     ];
     if (publisher.hadMalformed || found.some(({ hasDoubtful }) => hasDoubtful))

@@ -50,7 +50,7 @@ import {
 import { Places, type PlaceRules } from './places.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
-import { mayHaveAged, mayHaveOverflowed, mayLeaveMarker } from './reach.js';
+import { firstMarkerMs, mayHaveAged, mayHaveOverflowed, mayLeaveMarker } from './reach.js';
 import type { Filling } from './refill.js';
 import { Revisions } from './revisions.js';
 import { THOUSANDTHS, type Obstacle } from './symptoms.js';
@@ -239,6 +239,17 @@ export class TestedStream {
     if (!this.hasMarkers) return false;
     const isRead = [this, ...this.origins].some(({ markers }) => markers.size > 0);
     return isRead || this.sent.some(this.isMarked);
+  }
+
+  /** Until then it has held none. Infinite: that is still so. */
+  get markersFromMs(): number {
+    if (!this.mayHoldMarkers) return Infinity;
+    const all = [this, ...this.origins];
+    const readMs = all.flatMap(({ markers }) =>
+      Array.from(markers.values(), ({ storedMs }) => storedMs),
+    );
+    const periods = all.flatMap((each) => each.periods(Date.now()));
+    return Math.min(firstMarkerMs(periods, this.sent), minOf(readMs));
   }
 
   /** Tells whether a delete marker can have followed a message by now, here or in a stream that it copies. */

@@ -151,7 +151,7 @@ const REMARKS = new Map([
   [MIXED_KINDS, ' (a workload did not draw them)'],
   [NEW_LEADER, ' (in the stream or a consumer, none needed old servers to the end of a wait)'],
   [OLD_LEADER, ' (in the stream or a consumer, none needed new servers to the end of a wait)'],
-  [LIFTED, ' (the update that lifts them can repair damage)'],
+  [LIFTED, ' (lockstep lifts them after the faults, which can repair damage)'],
   [BLOCKED_COPY, ' (they can have refused a message)'],
   [DUE_MARKERS, ' (messages can have expired, but none had to leave one)'],
   [EMPTIED, ' (no message had to stay through a reading)'],

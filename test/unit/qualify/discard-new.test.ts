@@ -97,7 +97,7 @@ function refusedAt(
   }));
   const sightings = new Map([['n1', [{ first: 1, last: messages, messages, atMs: 0 }]]]);
   const history = { messages: ledger.messages, refused, subjectOf: () => 'a', sightings };
-  const found = misappliedLimits({ ...history, periods, disturbances }, hasMarkers);
+  const found = misappliedLimits({ ...history, periods, disturbances }, hasMarkers ? 0 : Infinity);
   if (found.obstacles.length > 0) return 'fails';
   return found.hasDoubtful ? 'named' : 'passes';
 }

@@ -64,6 +64,16 @@ it.each<[string, Stream, last: number, hadCrash: boolean, missing: number[]]>([
   expect(found.map(({ amount }) => amount)).toEqual(missing);
 });
 
+it.each([true, false])(
+  'markers that were read were due, unless there was a crash (%s)',
+  (hadCrash) => {
+    const [stream, state] = [withMarkers(streamOf('a'), 'a'), { first: 3, last: 2, messages: 0 }];
+    const copy = { server: 'n1', held: new Map(), upTo: Infinity, before: state, after: state };
+    missingMarkers(stream, [copy], { mayRepeat: () => hadCrash }, new Map());
+    expect(stream.hadDueMarker).toBe(!hadCrash);
+  },
+);
+
 it.each<[string, seqs: number[], readAfterMs: number, overMs: number, amounts: number[]]>([
   ['go on', [3, 4, 5], 1, 0, [2]],
   ['are repeated once', [3, 4], 1, 0, []],

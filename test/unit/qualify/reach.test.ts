@@ -3,7 +3,12 @@ import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import type { Published } from '../../../src/qualify/ledger.js';
-import { mayHaveAged, mayHaveOverflowed, periodsUntil } from '../../../src/qualify/reach.js';
+import {
+  firstMarkerMs,
+  mayHaveAged,
+  mayHaveOverflowed,
+  periodsUntil,
+} from '../../../src/qualify/reach.js';
 
 const SENT = Array.from({ length: 10 }, (_, id): Published => {
   return { id, subject: id % 2 === 0 ? 'a' : 'b', size: 100, sentMs: 1_000 * id, seq: id + 1 };
@@ -53,4 +58,14 @@ it.each([
 ])('that limit is set at %i ms, and can have removed one by %i ms: %s', (fromMs, atMs, can) => {
   const periods = [{ facts: factsOfConfig({ name: 'S', max_msgs: 4 }), fromMs, untilMs: Infinity }];
   expect(mayHaveOverflowed(periodsUntil(periods, atMs), SENT, ({ subject }) => subject)).toBe(can);
+});
+
+it.each<[Json, fromMs: number, number]>([
+  [{ max_age: 15e9 }, 0, Infinity],
+  [{ subject_delete_marker_ttl: 1e9 }, 0, Infinity],
+  [{ subject_delete_marker_ttl: 1e9, max_age: 15e9 }, 0, 14_750],
+  [{ subject_delete_marker_ttl: 1e9, max_age: 15e9 }, 20_000, 19_750],
+])('with %j from %i ms on, the first marker can come at %d ms', (limits, fromMs, atMs) => {
+  const periods = [{ facts: factsOfConfig({ name: 'S', ...limits }), fromMs, untilMs: 30_000 }];
+  expect(firstMarkerMs(periods, SENT)).toBe(atMs);
 });
