@@ -36,6 +36,7 @@ import {
   MARKER_HEADER,
   sizeAsRead,
   SOURCE_HEADER,
+  TTL_HEADER,
   type Found,
   type Identify,
   type Published,
@@ -142,8 +143,8 @@ export class TestedStream {
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
-  /** The subjects of its messages, and how many of each ledger that covers. */
-  readonly #subjects = new Set<string | null>();
+  /** The subjects of its messages, each with those that can expire first, and how many of each ledger that covers. */
+  readonly #subjects = new Map<string | null, Published[]>();
   readonly #listed = new Map<Ledger, number>();
   #updating: Promise<unknown> = Promise.resolve();
 
@@ -397,14 +398,19 @@ export class TestedStream {
     return selection.selects(subject) ? selection.rewritten(subject) : null;
   };
 
-  /** Whether a message was sent that has this subject here. */
-  #hasSubject(subject: string): boolean {
+  /** Of the messages that have this subject here, those that can expire first. Empty: none was sent. */
+  #firstOn(subject: string): readonly Published[] {
+    const hasTtl = ({ headers }: Published): boolean => headers?.[TTL_HEADER] !== undefined;
     for (const { ledger } of this.#inputs) {
-      for (const message of ledger.messages.slice(this.#listed.get(ledger)))
-        this.#subjects.add(this.subjectOf(message));
+      for (const message of ledger.messages.slice(this.#listed.get(ledger))) {
+        const own = getOrInsert(this.#subjects, this.subjectOf(message), () => []);
+        const isFirst = (each: Published): boolean =>
+          message.sentMs < each.sentMs || hasTtl(message) !== hasTtl(each);
+        if (own.every(isFirst)) own.push(message);
+      }
       this.#listed.set(ledger, ledger.messages.length);
     }
-    return this.#subjects.has(subject);
+    return this.#subjects.get(subject) ?? [];
   }
 
   readonly identify: Identify = (found) => {
@@ -428,9 +434,12 @@ export class TestedStream {
   #noteMarker(found: Found): boolean {
     const { seq, timestamp, subject, headers } = found;
     const isTaken = !hasSources(this.config) && this.ledger.acknowledged.has(seq);
-    const mayBeDue =
-      this.mayHoldMarkers || [this, ...this.origins].some((each) => each.#hasRemovingClient);
-    if (isTaken || !mayBeDue || !this.#hasSubject(subject)) return false;
+    const firsts = this.#firstOn(subject);
+    // Released servers write one only at an expiry, but they know other reasons.
+    const isOfClient =
+      !headers.some(([name, reason]) => name === MARKER_HEADER && reason === 'MaxAge') &&
+      [this, ...this.origins].some((each) => each.#hasRemovingClient);
+    if (isTaken || !(isOfClient ? firsts.length > 0 : firsts.some(this.isMarked))) return false;
     const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
     const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
     const mirrored = this.#mirroredMarker(seq);

@@ -899,10 +899,11 @@ it('a delete marker is a wrong message on a subject that a copy does not select'
   ]);
 });
 
-it('a delete marker is a wrong message in a copy, before a message can have expired', async () => {
+it('a delete marker is a wrong message in a copy, before its subject can have expired', async () => {
   const { stream: origin } = await afterFaults(markersFor(5e9));
   const { stream } = await afterFaults({ sources: [{ name: 'S' }] }, {}, { origin });
   origin.ledger.add('S', 16, Date.now());
+  origin.ledger.add('other', 16, 0);
   const headers = [[MARKER_HEADER, 'MaxAge']] as const;
   const marker = { seq: 2, timestamp: 0n, subject: 'S', payload: Buffer.alloc(0), headers };
   expect(stream.identify(marker)).toBeNull();
