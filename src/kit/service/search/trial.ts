@@ -213,7 +213,7 @@ function proofOf(
     for (const name of needsWork ? recovery.spentSources : [])
       unseen.push(`new messages of ${name} after an outage`);
     for (const name of neglectedSources) unseen.push(neglectText(name, point));
-    unseen.push(...uncheckedConsumers(parts.traffic));
+    for (const text of uncheckedConsumers(parts.traffic)) unseen.push(text);
     for (const { name } of unpublishedKinds)
       unseen.push(`new work on ${name} after ${point.fault}`);
     for (const name of isTimed || workedMs === null ? [] : recovery.idleKinds)
