@@ -56,8 +56,9 @@ export class StreamRecord {
     const start = consumer.creation?.start ?? this.#startOf(info);
     const sinceMs = consumer.creation?.sinceMs ?? Date.now();
     const filters = filtersOf(info);
-    for (const old of consumer.creation === null ? [] : filtersOf(consumer.creation.info))
-      if (!filters.includes(old) && !filters.includes('>')) consumer.formerFilters.add(old);
+    const former = filtersOf(consumer.creation?.info ?? info);
+    consumer.hasLostFilter ||=
+      !filters.includes('>') && former.some((old) => !filters.includes(old));
     consumer.creation = { name, info, isOfService, start, sinceMs };
     consumer.isDeleted = false;
   }
@@ -151,8 +152,8 @@ export class ConsumerRecord {
   creation: Creation | null = null;
   /** Whether a client has deleted it, and none has created it again. */
   isDeleted = false;
-  /** Those that an update or a new creation has replaced. */
-  readonly formerFilters = new Set<string>();
+  /** Whether an update or a new creation has replaced one. */
+  hasLostFilter = false;
   /** By instance. */
   readonly uses = new Map<string, Use>();
   /** Those of the refused ones that the server has given up, so that it ignores an ack. */

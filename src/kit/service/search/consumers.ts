@@ -82,9 +82,7 @@ export function uncheckedConsumers(traffic: Traffic): string[] {
   const streams = new Set(traffic.steps.flatMap(({ stream }) => stream ?? []));
   const narrowed = [...streams]
     .flatMap((stream) => traffic.stream(stream).consumers)
-    .filter(
-      ({ formerFilters, config }) => formerFilters.size > 0 && config['ack_policy'] !== 'none',
-    );
+    .filter(({ hasLostFilter, config }) => hasLostFilter && config['ack_policy'] !== 'none');
   return [
     ...Array.from(
       traffic.replacedConsumers,

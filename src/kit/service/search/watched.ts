@@ -67,9 +67,8 @@ export function watchedIn(
       const readyMs = traffic.readyMs.get(service) ?? 0;
       return last.atMs <= readyMs + (isStored ? 0 : GREETING_LAG_MS);
     },
-    consumerOf: (step) => {
-      return `${identityIn(traffic, step)} ${configIn(traffic, step)['ack_policy'] === 'none'}`;
-    },
+    consumerOf: (step) =>
+      `${identityIn(traffic, step)} ${configIn(traffic, step)['ack_policy'] === 'none'}`,
     kindOf: (subject) => withoutIds(subject, traffic.kindNames),
     isUsedUp: (step) => {
       const known = knownAs(named(step.service));
