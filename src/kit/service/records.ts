@@ -152,7 +152,7 @@ export class ConsumerRecord {
   creation: Creation | null = null;
   /** Whether a client has deleted it, and none has created it again. */
   isDeleted = false;
-  /** Whether an update or a new creation has replaced one. */
+  /** Whether an update or a new creation has replaced one of its filters. */
   hasLostFilter = false;
   /** By instance. */
   readonly uses = new Map<string, Use>();
