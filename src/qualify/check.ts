@@ -18,7 +18,7 @@ import {
 } from './differences.js';
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
-import { bytesOf, TTL_HEADER, type Published } from './ledger.js';
+import { bytesOf, hasTtl, type Published } from './ledger.js';
 import { periodsOn, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 import { unknownEntries, type Clues } from './unknown-entries.js';
@@ -123,7 +123,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const mayHaveMarkers =
     hasMarkers &&
     (origin !== null ||
-      expectation.published.some(({ headers }) => headers?.[TTL_HEADER] !== undefined) ||
+      expectation.published.some(hasTtl) ||
       entries.some(({ seq }) => losses.expiredMs(seq) < Infinity));
   return {
     evidence: { unit: 'messages', required: examined + lost, examined, violations },

@@ -4,7 +4,7 @@ import { maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { isInMemory, limitOf, refusingLimits } from './config.js';
-import { bytesOf, sizeAsSent, TTL_HEADER, type Published } from './ledger.js';
+import { bytesOf, hasTtl, sizeAsSent, TTL_HEADER, type Published } from './ledger.js';
 import {
   appliedFromMs,
   CLOCK_SLACK_MS,
@@ -90,9 +90,7 @@ export function heldSince(
   const from = seen.findLastIndex(({ atMs }) => atMs < sinceMs);
   const last = from < 0 ? 0 : minOf(seen.slice(from).map((each) => each.last));
   // A message with a time to live has a check of its own.
-  return [...held].flatMap(([seq, each]) =>
-    seq <= last && each && each.headers?.[TTL_HEADER] === undefined ? seq : [],
-  );
+  return [...held].flatMap(([seq, each]) => (seq <= last && each && !hasTtl(each) ? seq : []));
 }
 
 export function excessIn(

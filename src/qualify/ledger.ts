@@ -190,3 +190,7 @@ export class Ledger {
     return message !== undefined && this.payloadOf(message).equals(payload) ? message : null;
   }
 }
+
+export function hasTtl({ headers }: Published): boolean {
+  return headers?.[TTL_HEADER] !== undefined;
+}

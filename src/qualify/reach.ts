@@ -2,7 +2,7 @@
 import { countsBy, maxOf, minOf, sumOf } from '../base/collections.js';
 import { discardsOld } from '../verify/retention.js';
 import { hasSources, originsOf } from './config.js';
-import { bytesOf, TTL_HEADER, type Published } from './ledger.js';
+import { bytesOf, hasTtl, type Published } from './ledger.js';
 import {
   CLOCK_SLACK_MS,
   MARKER_BYTES,
@@ -23,14 +23,13 @@ export function mayHaveAged(periods: readonly LimitPeriod[], sent: readonly Publ
 /** Whether it can have expired while the stream wrote delete markers. */
 export function mayLeaveMarker(periods: readonly LimitPeriod[], message: Published): boolean {
   const writing = periods.filter(writesMarkers);
-  const hasTtl = message.headers?.[TTL_HEADER] !== undefined;
-  return writing.length > 0 && (hasTtl || mayHaveAged(writing, [message]));
+  return writing.length > 0 && (hasTtl(message) || mayHaveAged(writing, [message]));
 }
 
 /** The earliest time at which one of these messages can leave a delete marker. Infinite: none can. */
 export function firstMarkerMs(periods: readonly LimitPeriod[], sent: readonly Published[]): number {
   const firstMs = (own: readonly Published[]): number => minOf(own.map(({ sentMs }) => sentMs));
-  const ttlMs = firstMs(sent.filter(({ headers }) => headers?.[TTL_HEADER] !== undefined));
+  const ttlMs = firstMs(sent.filter(hasTtl));
   const dueMs = ({ facts, fromMs }: LimitPeriod): number =>
     Math.max(fromMs, Math.min(ttlMs, firstMs(sent) + (facts.maxAgeMs || Infinity)));
   return minOf(periods.filter(writesMarkers).map(dueMs)) - CLOCK_SLACK_MS;

@@ -32,11 +32,11 @@ import type { Created } from './defaults.js';
 import { forgettingRules } from './forgetting.js';
 import {
   bytesAsRead,
+  hasTtl,
   Ledger,
   MARKER_HEADER,
   sizeAsRead,
   SOURCE_HEADER,
-  TTL_HEADER,
   type Found,
   type Identify,
   type Published,
@@ -400,7 +400,6 @@ export class TestedStream {
 
   /** Of the messages that have this subject here, those that can expire first. Empty: none was sent. */
   #firstOn(subject: string): readonly Published[] {
-    const hasTtl = ({ headers }: Published): boolean => headers?.[TTL_HEADER] !== undefined;
     for (const { ledger } of this.#inputs) {
       for (const message of ledger.messages.slice(this.#listed.get(ledger))) {
         const own = getOrInsert(this.#subjects, this.subjectOf(message), () => []);

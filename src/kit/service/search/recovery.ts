@@ -184,7 +184,7 @@ export class Recovery {
 
   /**
    * The kinds that a service would have to publish again after these steps of another trial.
-   * Empty if the service gets messages, or if its subjects have so many words that those must be ids.
+   * Empty if the service gets messages, or if it has more than `WORDS_MAX` kinds, which must then be ids.
    */
   kindsOfPublisher(steps: readonly TimedStep[], readyMs: number): Source[] {
     if (inputsIn(steps).length > 0) return [];
